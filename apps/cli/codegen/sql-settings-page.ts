@@ -1,3 +1,4 @@
+import { workMetrics } from '@ottla/platform/internal/work-status'
 import { querySettings, serverSettings, settingsWithoutEffect, sqlMetrics } from '@ottla/sql/server'
 import { table } from './connect-page.ts'
 
@@ -37,7 +38,12 @@ export function sqlSettingsPage(): string {
     '## Metrics',
     table(
       ['Metric', 'Kind', 'Labels', 'Description'],
-      Object.values(sqlMetrics).map(({ name, kind, labels, text }) => [`\`${name}\``, kind, labels.join(', '), text]),
+      [...Object.values(sqlMetrics), workMetrics.status].map(({ name, kind, labels, text }) => [
+        `\`${name}\``,
+        kind,
+        labels.join(', '),
+        text,
+      ]),
     ),
   ]
   return `${parts.join('\n\n')}\n`

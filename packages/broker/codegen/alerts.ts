@@ -365,6 +365,39 @@ const alerts: Readonly<Record<string, Alert>> = {
       'If the source is lost, run [`ottla links failover LINK`](links.md#failover).',
     ],
   },
+  OttlaWorkStopped: {
+    // A query that fails again after each restart works for a moment in between.
+    query: 'max by (job, kind, name) (max_over_time(ottla_work_status{state="stopped"}[1m])) > 0',
+    during: '2m',
+    severity: 'critical',
+    summary: 'A connector, task or query has stopped, and needs a person.',
+    steps: [
+      '[`ottla cluster health --services`](../status.md) prints the cause and the remedy.',
+      'Fix the cause. Then run `ottla connect restart NAME` for a connector or task. A query restarts by itself.',
+      'If it has stopped at a gap, repair the copy and [acknowledge the gap](../gaps.md) instead.',
+    ],
+  },
+  OttlaWorkWaiting: {
+    query: 'max by (job, kind, name) (max_over_time(ottla_work_status{state="waiting"}[1m])) > 0',
+    during: '10m',
+    severity: 'warning',
+    summary: 'A connector, task or query has waited for ten minutes, so its results are getting old.',
+    steps: [
+      '[`ottla cluster health --services`](../status.md) says what it waits for, and since when.',
+      "Bring that service back, or correct its address or password, before the input's retention ends. The work continues by itself.",
+      'After a rejected login, the next attempt can be five minutes away. `ottla connect restart NAME` makes it at once.',
+    ],
+  },
+  OttlaOpenGap: {
+    query: 'max by (job, code) (ottla_open_gaps{code!="LINK_BROKEN"}) > 0',
+    during: '1m',
+    severity: 'warning',
+    summary: 'A copy or a result may differ from its source.',
+    steps: [
+      '`ottla gaps` prints each gap with its cause and remedy. A Streams application logs its gaps.',
+      'Follow the remedy, or accept the difference. Then run [`ottla gaps acknowledge ID`](../gaps.md).',
+    ],
+  },
   OttlaClientThrottled: {
     query: 'rate(kafka_server_quota_throttle_time_ms_total[5m]) > 500',
     during: '15m',

@@ -1,9 +1,10 @@
+import { workMetrics } from '@ottla/platform/internal/work-status'
 import { allMetrics } from './metrics-page.ts'
 
 /** Labels that Prometheus and `ottla node start` add to every series. */
 const TARGET_LABELS = ['job', 'instance', 'broker']
 
-/** Returns the PromQL query unchanged. Throws if it names a metric or label that the broker does not have. */
+/** Returns the PromQL query unchanged. Throws if it names a metric or label that no server has. */
 export function checked(query: string): string {
   const known = new Set([...TARGET_LABELS, ...(query.match(/\b(?:kafka|ottla)_\w+/g) ?? []).flatMap(labelsOf)])
   const selected = query.match(/\w+(?=[=!][~=]?")/g) ?? []
@@ -14,7 +15,7 @@ export function checked(query: string): string {
 }
 
 function labelsOf(series: string): readonly string[] {
-  for (const { name, kind, labels } of allMetrics) {
+  for (const { name, kind, labels } of [...allMetrics, workMetrics.status]) {
     if (kind !== 'histogram' && series === name) return labels
     if (kind === 'histogram' && ['bucket', 'sum', 'count'].some((suffix) => series === `${name}_${suffix}`))
       return [...labels, 'le']

@@ -11,6 +11,7 @@ export interface HealthFinding {
   readonly problem:
     | 'no controller'
     | 'controller down'
+    | 'broker down'
     | 'broker unreachable'
     | 'disk failed'
     | 'disk full'
@@ -21,6 +22,8 @@ export interface HealthFinding {
   readonly node: number | null
   /** A sentence for the operator. */
   readonly detail: string
+  /** Set if the check needs a permission that the user lacks. */
+  readonly isDenied?: boolean
 }
 
 export type HealthStatus = 'healthy' | 'unhealthy' | 'unknown'
@@ -47,7 +50,12 @@ export async function checkHealth(client: Client) {
     checkControllers(client, brokerIds),
     admin.logDirs.describe(brokerIds, []),
   ])
-  const findings = [...controllers, ...checkStorage(storage), ...belowMinimum]
+  const assigned = new Set(topics.flatMap((topic) => topic.partitions.flatMap(({ replicas }) => replicas)))
+  const down = [...assigned]
+    .filter((id) => !brokerIds.includes(id))
+    .sort((one, other) => one - other)
+    .map((node): HealthFinding => ({ problem: 'broker down', node, detail: `broker ${node} is down or fenced` }))
+  const findings = [...controllers, ...down, ...checkStorage(storage), ...belowMinimum]
   return { status: healthStatus(findings, partitions.length), findings, partitions }
 }
 
@@ -176,5 +184,6 @@ function denied(what: string): HealthFinding {
     problem: 'unknown',
     node: null,
     detail: `${what} cannot be checked without the DESCRIBE permission on the cluster`,
+    isDenied: true,
   }
 }

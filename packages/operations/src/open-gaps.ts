@@ -51,13 +51,17 @@ export function restGapSource(
   }
 }
 
-export function linkGapSource({ admin }: Client): GapSource {
+export function listLinks({ admin }: Client): ReturnType<Client['admin']['links']['list']> {
+  return admin.links.list().catch((error: unknown) => {
+    // Apache Kafka has no links.
+    if (error instanceof KafkaError && error.errorName === 'UNSUPPORTED_VERSION') return []
+    throw error
+  })
+}
+
+export function linkGapSource(client: Client): GapSource {
   const list = async () => {
-    const links = await admin.links.list().catch((error: unknown) => {
-      // Apache Kafka has no links.
-      if (error instanceof KafkaError && error.errorName === 'UNSUPPORTED_VERSION') return []
-      throw error
-    })
+    const links = await listLinks(client)
     return links.flatMap(({ name: owner, topics }) =>
       topics.flatMap(({ name: subject, state, cause, warning }) => {
         const ledger = new GapLedger({ clock: { now: () => 0 } })
@@ -76,7 +80,7 @@ export function linkGapSource({ admin }: Client): GapSource {
       const gap = (await list()).find((one) => one.owner === owner && one.id === id)
       if (gap === undefined) throw new InputError(`the link ${owner} has no gap ${id}`)
       if (gap.isCertain) throw new InputError(`a link cannot pass this gap. ${gap.message}`)
-      await admin.links.acknowledge(owner, [gap.subject])
+      await client.admin.links.acknowledge(owner, [gap.subject])
     },
   }
 }

@@ -1,6 +1,12 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import type { Client } from '@ottla/client'
-import { checkHealth, describeHiddenSettings, findDrainedBrokers, findUnreachable } from '@ottla/operations'
+import {
+  checkHealth,
+  describeHiddenSettings,
+  findDrainedBrokers,
+  findUnreachable,
+  healthStatus,
+} from '@ottla/operations'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { impatient } from '../connection/partial-results.ts'
 import { InputError } from '../errors/user-errors.ts'
@@ -9,6 +15,7 @@ import { type OutputFormat, printData, printRows, tableOf } from '../output/form
 import { printable } from '../output/printable.ts'
 import { printNotice } from '../output/status-line.ts'
 import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
+import { checkServices, formatProblem, type ServiceHealthOptions } from './service-health.ts'
 
 export interface ClusterOptions extends ClusterAccess {
   readonly output: OutputFormat
@@ -49,24 +56,44 @@ export function describeCluster(options: ClusterOptions): Promise<void> {
   })
 }
 
-export function showHealth(options: ClusterOptions): Promise<void> {
+export function showHealth(
+  options: ClusterOptions & ServiceHealthOptions & { readonly services?: boolean },
+): Promise<void> {
   return withClient(impatient(options), async (client) => {
     await printDrained(client)
-    const { status, findings, partitions } = await checkHealth(client)
+    const [cluster, { problems, skipped }] = await Promise.all([
+      checkHealth(client),
+      options.services || options.output === 'table' ? checkServices(client, options) : { problems: [], skipped: [] },
+    ])
+    const { partitions } = cluster
+    // With --services, a tenant gets a verdict on the parts that the tenant may see.
+    const denied = cluster.findings.filter(({ isDenied }) => options.services && isDenied)
+    const findings = cluster.findings.filter((finding) => !denied.includes(finding))
+    const status = healthStatus(findings, partitions.length)
+    const isWorking = problems.every(({ problem }) => problem === 'paused')
+    if (options.services) for (const notice of [...denied.map(({ detail }) => detail), ...skipped]) printNotice(notice)
     const isReachable = (id: number) =>
       !findings.some(({ problem, node }) => problem === 'broker unreachable' && node === id)
     const hidden = await describeHiddenSettings(client.admin, [...client.metadata.brokers.keys()].filter(isReachable))
     for (const notice of hidden) printNotice(printable(notice))
-    if (status !== 'healthy') process.exitCode = exitCode.failed
+    if (status !== 'healthy' || (options.services && !isWorking)) process.exitCode = exitCode.failed
     // One list, with the fields of a partition in every row, so that a script that tests for rows misses no problem.
     const noPartition = { topic: null, partition: null, leader: null, replicas: [], isr: [] }
-    printData([...findings.map((finding) => ({ ...noPartition, ...finding })), ...partitions], options.output)
+    printData(
+      [
+        ...findings.map(({ problem, node, detail }) => ({ ...noPartition, problem, node, detail })),
+        ...partitions,
+        ...problems.map((problem) => ({ ...noPartition, node: null, ...problem })),
+      ],
+      options.output,
+    )
     if (options.output !== 'table') return
     for (const { problem, detail } of findings) process.stdout.write(`${problem}: ${printable(detail)}\n`)
     if (partitions.length > 0)
       printRows(partitions, ['topic', 'partition', 'problem', 'leader', 'replicas', 'isr'], 'table')
     if (status === 'healthy')
       process.stdout.write('healthy: every partition has a leader and all its replicas in sync\n')
+    for (const problem of problems) process.stdout.write(`${printable(formatProblem(problem))}\n`)
   })
 }
 

@@ -121,7 +121,9 @@ function addManagement(connect: Command): void {
   for (const [action, description] of Object.entries(stateChanges)) {
     named(action, description)
       .addOption(outputOption())
-      .action((name: string, access: ConnectAccess) => manage.setState(action, name, access))
+      .action((name: string, access: ConnectAccess) =>
+        manage.setState(action as 'pause' | 'resume' | 'stop', name, access),
+      )
   }
   named('restart', 'Restart a connector and its tasks.')
     .option('--only-failed', 'restart only a failed connector and failed tasks')

@@ -1,4 +1,5 @@
 import { unescape as percentDecode } from 'node:querystring'
+import { ConnectApi } from '@ottla/platform/internal/connect-api'
 import { HttpForwarder } from '@ottla/platform/node'
 import { InputError, UsageError } from '../errors/report.ts'
 
@@ -7,20 +8,40 @@ export interface ConnectAccess {
   /** The credentials for the Connect REST API, as `user:password`. */
   readonly user?: string
   readonly token?: string
+  readonly timeoutMs?: number
 }
 
 const TIMEOUT_MS = 100_000
+const WORKER = {
+  name: 'a Connect worker',
+  advice: 'use --url for another worker, or start one with ottla connect start',
+}
+
+/** A service has responded with an error. */
+export class ServiceResponseError extends InputError {
+  readonly status: number
+
+  constructor(status: number, message: string) {
+    super(message)
+    this.status = status
+  }
+}
+
+export function connectApi(access: ConnectAccess, service = WORKER): ConnectApi {
+  return new ConnectApi(async (method, path, body) =>
+    JSON.parse((await requestService(service, access, `${method} ${path}`, JSON.stringify(body))) || '{}'),
+  )
+}
 
 /** Sends one request to the REST API of an Ottla or Kafka Connect worker, and returns the response body. */
 export function requestConnect(access: ConnectAccess, request: `${string} /${string}`, body?: string): Promise<string> {
-  const advice = 'use --url for another worker, or start one with ottla connect start'
-  return requestService({ name: 'a Connect worker', advice }, access, request, body)
+  return requestService(WORKER, access, request, body)
 }
 
 /** Sends one request to a server that reports errors as Connect does. `advice` is shown if it cannot be reached. */
 export async function requestService(
   service: { readonly name: string; readonly advice: string },
-  { url, user, token }: ConnectAccess,
+  { url, user, token, timeoutMs = TIMEOUT_MS }: ConnectAccess,
   request: `${string} /${string}`,
   body?: string,
 ): Promise<string> {
@@ -35,7 +56,7 @@ export async function requestService(
     ...(token && { authorization: `Bearer ${token}` }),
     ...(credentials && { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }),
   }
-  const http = new HttpForwarder({ timeoutMs: TIMEOUT_MS })
+  const http = new HttpForwarder({ timeoutMs })
   const answer = await http
     .forward(origin, { method, url: pathname.replace(/\/$/, '') + path, headers, body: body ?? '' })
     .catch((cause: Error) => {
@@ -49,11 +70,8 @@ export async function requestService(
   if (text !== '' && !answer.headers['content-type']?.includes('json'))
     throw new InputError(`${origin} answered ${answer.status} without JSON; is it ${service.name}?`)
   if (answer.status < 300) return text
-  throw new InputError(
+  throw new ServiceResponseError(
+    answer.status,
     (JSON.parse(text || '{}') as { message?: string }).message ?? `${origin} answered ${answer.status}`,
   )
-}
-
-export async function readConnect<T>(...request: Parameters<typeof requestConnect>): Promise<T> {
-  return JSON.parse(await requestConnect(...request)) as T
 }

@@ -1,24 +1,21 @@
 import { readTextFile } from '@ottla/app-kit/text-file'
-import type { ConnectorInfo, ConnectorStatus, ValidationAnswer } from '@ottla/connect/worker'
+import type { ConnectorInfo, ValidationAnswer } from '@ottla/connect/worker'
+import { connectorPath } from '@ottla/platform/internal/connect-api'
 import { readConnector } from 'ottla-connect/connector-file'
 import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { yaml } from '../output/lazy-yaml.ts'
-import { type ConnectAccess, readConnect, requestConnect } from './connect-api.ts'
+import { type ConnectAccess, connectApi, requestConnect } from './connect-api.ts'
 
 type Printing = ConnectAccess & { readonly output: OutputFormat }
 
 type Reporting = ConnectAccess & { readonly output?: OutputFormat }
 
-const pathOf = (name: string) => `/connectors/${encodeURIComponent(name)}` as const
 const warn = (line: string) => void process.stderr.write(`warning: ${line}\n`)
 const say = (line: string) => void process.stdout.write(`${line}\n`)
 
 export async function listConnectors(options: Printing): Promise<void> {
-  const all = await readConnect<Record<string, { status: ConnectorStatus; info: ConnectorInfo }>>(
-    options,
-    'GET /connectors?expand=status&expand=info',
-  )
+  const all = await connectApi(options).list(['status', 'info'])
   const rows = Object.entries(all).map(([name, { status, info }]) => {
     const count = (wanted: string) => status.tasks.filter(({ state }) => state === wanted).length
     return {
@@ -36,7 +33,7 @@ export async function listConnectors(options: Printing): Promise<void> {
 }
 
 export async function showStatus(name: string, options: Printing): Promise<void> {
-  const status = await readConnect<ConnectorStatus>(options, `GET ${pathOf(name)}/status?lag=true`)
+  const status = await connectApi(options).status(name, 'lag', 'health')
   if (options.output !== 'table') return say(render(status, options.output))
   const parts = [
     { part: 'connector', ...status.connector },
@@ -46,16 +43,17 @@ export async function showStatus(name: string, options: Printing): Promise<void>
     parts.map((part) => ({
       ...part,
       worker: part.worker_id,
+      health: part.health?.state ?? '-',
       lag: typeof part.lag_ms === 'number' ? `${(part.lag_ms / 1000).toFixed(1)} s` : '-',
     })),
-    ['part', 'state', 'worker', 'lag'],
+    ['part', 'state', 'worker', 'lag', 'health'],
     'table',
   )
   for (const { part, trace } of parts) if (trace) say(`\n${part}: ${trace}`)
 }
 
 export async function showConfig(name: string, access: Reporting): Promise<void> {
-  const config = await readConnect(access, `GET ${pathOf(name)}/config`)
+  const config = await connectApi(access).config(name)
   printOutcome(render(config, 'json'), config, access.output)
 }
 
@@ -64,14 +62,9 @@ export async function createConnector(
   options: Reporting & { readonly replace?: boolean },
 ): Promise<void> {
   const { name, settings, initialState } = readConnector(file)
-  const exists = options.replace === true && (await readConnect<string[]>(options, 'GET /connectors')).includes(name)
-  if (exists) await requestConnect(options, `PUT ${pathOf(name)}/config`, JSON.stringify(settings))
-  else
-    await requestConnect(
-      options,
-      'POST /connectors',
-      JSON.stringify({ name, config: settings, initial_state: initialState }),
-    )
+  const connect = connectApi(options)
+  const exists = options.replace === true && (await connect.names()).includes(name)
+  await (exists ? connect.configure(name, settings) : connect.create(name, settings, initialState))
   // The connector exists now, so the command succeeds even if this extra request fails.
   await validate(file, { ...settings, name }, options).catch((error: Error) =>
     warn(`could not check for warnings: ${error.message}`),
@@ -91,14 +84,13 @@ export async function validateConnector(file: string, access: Reporting): Promis
 async function validate(file: string, settings: ConnectorInfo['config'], access: ConnectAccess) {
   const className = settings['connector.class']
   if (!className) throw new InputError(`${file}: connector.class must be set`)
-  const request = `PUT /connector-plugins/${encodeURIComponent(className)}/config/validate?warnings=true` as const
-  const answer = await readConnect<ValidationAnswer>(access, request, JSON.stringify(settings))
+  const answer = await connectApi(access).validate<ValidationAnswer>(className, settings)
   for (const { message } of answer.warnings ?? []) warn(message)
   return answer
 }
 
-export async function setState(action: string, name: string, access: Reporting): Promise<void> {
-  await requestConnect(access, `PUT ${pathOf(name)}/${action}`)
+export async function setState(action: 'pause' | 'resume' | 'stop', name: string, access: Reporting): Promise<void> {
+  await connectApi(access).setState(name, action)
   printOutcome(`asked ${name} to ${action}`, { connector: name, action }, access.output)
 }
 
@@ -107,17 +99,14 @@ export async function restartConnector(
   options: Reporting & { readonly task?: string; readonly onlyFailed?: boolean },
 ): Promise<void> {
   const { task, onlyFailed = false } = options
-  const path =
-    task === undefined
-      ? `restart?includeTasks=true&onlyFailed=${onlyFailed}`
-      : `tasks/${encodeURIComponent(task)}/restart`
-  await requestConnect(options, `POST ${pathOf(name)}/${path}`)
+  const connect = connectApi(options)
+  await (task === undefined ? connect.restart(name, { onlyFailed }) : connect.restartTask(name, task))
   const what = task === undefined ? name : `task ${task} of ${name}`
   printOutcome(`asked ${what} to restart`, { connector: name, action: 'restart' }, options.output)
 }
 
 export async function deleteConnector(name: string, access: Reporting): Promise<void> {
-  await requestConnect(access, `DELETE ${pathOf(name)}`)
+  await connectApi(access).delete(name)
   printOutcome(`deleted ${name}`, { connector: name, action: 'delete' }, access.output)
 }
 
@@ -129,12 +118,12 @@ export async function manageOffsets(
   name: string,
   options: Reporting & { readonly set?: string; readonly reset?: boolean },
 ): Promise<void> {
-  const path = `${pathOf(name)}/offsets` as const
+  const path = `${connectorPath(name)}/offsets` as const
   if (options.set === undefined && !options.reset)
     return printOffsets(await requestConnect(options, `GET ${path}`), options.output)
   const body = options.set === undefined ? undefined : readTextFile(options.set).text
   const method = body === undefined ? 'DELETE' : 'PATCH'
-  const { message } = await readConnect<{ message: string }>(options, `${method} ${path}`, body)
+  const { message } = JSON.parse(await requestConnect(options, `${method} ${path}`, body)) as { message: string }
   printOutcome(message, { connector: name, action: options.reset ? 'reset-offsets' : 'set-offsets' }, options.output)
 }
 
@@ -149,9 +138,6 @@ function printOffsets(json: string, format: OutputFormat = 'table'): void {
 }
 
 export async function listPlugins(options: Printing & { readonly all?: boolean }): Promise<void> {
-  const plugins = await readConnect<Record<'class' | 'type' | 'version', string>[]>(
-    options,
-    `GET /connector-plugins?connectorsOnly=${!options.all}`,
-  )
+  const plugins = await connectApi(options).plugins({ connectorsOnly: !options.all })
   printRows(plugins, ['class', 'type', 'version'], options.output)
 }

@@ -9,7 +9,8 @@ import {
   withoutDuplicateGaps,
 } from '@ottla/operations'
 import { messageOf } from '@ottla/platform'
-import { type ConnectAccess, requestService } from '../connect-worker/connect-api.ts'
+import type { ConnectAccess } from '../connect-worker/connect-api.ts'
+import { isForbidden, isRefused, serviceRequest } from '../connect-worker/service-request.ts'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
@@ -22,12 +23,6 @@ interface GapOptions extends ClusterAccess, Partial<ConnectAccess> {
   readonly all?: boolean
   readonly profile?: string
   readonly output: OutputFormat
-}
-
-const SERVERS = {
-  connect: { name: 'a Connect worker' },
-  tables: { name: 'a table server' },
-  sql: { name: 'a SQL server' },
 }
 
 export async function listGaps(options: GapOptions): Promise<void> {
@@ -66,7 +61,7 @@ export async function acknowledgeGaps(ids: readonly string[], options: GapOption
   printOutcome(summary, chosen, options.output)
 }
 
-/** Asks each service. One that fails does not hide the gaps of the others, but sets the exit code. */
+/** Asks each service. One that fails does not hide the gaps of the others, but sets the exit code, unless the user may not see it. */
 async function findGaps(options: GapOptions): Promise<OpenGap[]> {
   if (options.url !== undefined && (options.service ?? 'links') === 'links')
     throw new UsageError('--url needs --service connect, tables or sql')
@@ -74,6 +69,10 @@ async function findGaps(options: GapOptions): Promise<OpenGap[]> {
   const lists = services.map((service) =>
     withSource(service, options, (source) => source.list()).catch((error: unknown) => {
       if (options.service !== undefined) throw error
+      if (isForbidden(error)) {
+        printNotice(`${service} was not checked: ${explainDenial(error) ?? messageOf(error)}`)
+        return []
+      }
       // Few installations run every service.
       const isAbsent = service !== 'links' && findServiceAccess(service, options).isDefault && isRefused(error)
       printNotice(
@@ -88,15 +87,7 @@ async function findGaps(options: GapOptions): Promise<OpenGap[]> {
 
 function withSource<T>(service: GapService, options: GapOptions, use: (source: GapSource) => Promise<T>): Promise<T> {
   if (service === 'links') return withClient(options, (client) => use(linkGapSource(client)))
-  const server = { ...SERVERS[service], advice: `use --service ${service} --url URL for another address` }
-  const access = findServiceAccess(service, options)
   return use(
-    restGapSource(service, async (method, path) =>
-      JSON.parse((await requestService(server, access, `${method} ${path}`)) || '{}'),
-    ),
+    restGapSource(service, serviceRequest(service, findServiceAccess(service, options), `--service ${service} --url`)),
   )
-}
-
-function isRefused(error: unknown): boolean {
-  return error instanceof Error && ((error as NodeJS.ErrnoException).code === 'ECONNREFUSED' || isRefused(error.cause))
 }

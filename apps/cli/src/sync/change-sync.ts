@@ -30,15 +30,12 @@ export async function repairTable(name: string, given: string, options: SyncOpti
   const gaps = (await connectors.listGaps(name)).filter(({ subject }) => [table, topic, `${topic}-0`].includes(subject))
   await connectors.stop(source)
   try {
-    await connectors.request(`PATCH /connectors/${source}/offsets`, {
-      offsets: [{ partition: { server: topicPrefix, table }, offset: null }],
-    })
-    for (const { connector, id } of gaps)
-      await connectors.request(`POST /connectors/${connector}/gaps/${encodeURIComponent(id)}/acknowledge`)
+    await connectors.api.alterOffsets(source, [{ partition: { server: topicPrefix, table }, offset: null }])
+    for (const { connector, id } of gaps) await connectors.api.acknowledgeGap(connector, id)
   } finally {
-    await connectors.request(`PUT /connectors/${source}/resume`)
+    await connectors.api.setState(source, 'resume')
   }
-  await connectors.request(`POST /connectors/${sink}/restart?includeTasks=true&onlyFailed=true`)
+  await connectors.api.restart(sink, { onlyFailed: true })
   printOutcome(
     `${table} is copied again; ottla sync status ${name} shows its progress`,
     { name, table },
@@ -72,11 +69,11 @@ export async function deleteSync(name: string, options: DeleteOptions): Promise<
         },
       )
     }
-    for (const connector of existing) await connectors.request(`DELETE /connectors/${connector}/offsets`)
+    for (const connector of existing) await connectors.api.resetOffsets(connector)
     const owned = await listTopics(client, name)
     if (owned.length > 0) succeeded(await client.admin.topics.delete(owned))
   })
-  for (const connector of existing) await connectors.request(`DELETE /connectors/${connector}`)
+  for (const connector of existing) await connectors.api.delete(connector)
   const kept = options.keepSlot && source?.info.config['slot.name']
   printOutcome(
     `deleted the sync ${name}${kept ? `; PostgreSQL keeps its log until you drop the slot ${kept}` : ''}`,

@@ -74,13 +74,11 @@ export async function createSync(name: string, options: CreateOptions): Promise<
   const [leftover] = await withClient(options, (client) => listTopics(client, name))
   if (leftover !== undefined)
     throw new InputError(`the topic ${leftover} exists, and would be copied too; delete it, or choose another name`)
-  await connectors.request('POST /connectors', { name: names.sink, config: plan.sink })
-  await connectors
-    .request('POST /connectors', { name: names.source, config: plan.source })
-    .catch(async (error: unknown) => {
-      await connectors.request(`DELETE /connectors/${names.sink}`)
-      throw error
-    })
+  await connectors.api.create(names.sink, plan.sink)
+  await connectors.api.create(names.source, plan.source).catch(async (error: unknown) => {
+    await connectors.api.delete(names.sink)
+    throw error
+  })
   const keyless = plan.tables.filter(({ key }) => key.length === 0).map(labelOf)
   if (keyless.length > 0)
     printNotice(

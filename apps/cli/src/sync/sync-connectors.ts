@@ -1,10 +1,13 @@
 /** Finds and controls the two connectors of a sync. */
+
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Client } from '@ottla/client'
 import type { Properties } from '@ottla/connect'
 import { namesOf } from '@ottla/connect-databases/sync'
+import { parseSyncName } from '@ottla/operations/internal/work-problems'
 import type { GapListing } from '@ottla/platform/gaps'
-import { type ConnectAccess, requestService } from '../connect-worker/connect-api.ts'
+import type { ConnectApi, ConnectorStatus } from '@ottla/platform/internal/connect-api'
+import { type ConnectAccess, connectApi } from '../connect-worker/connect-api.ts'
 import type { ClusterAccess } from '../connection/cluster-access.ts'
 import { InputError } from '../errors/user-errors.ts'
 import type { OutputFormat } from '../output/format.ts'
@@ -15,15 +18,9 @@ export interface SyncOptions extends ClusterAccess, Partial<ConnectAccess> {
   readonly output: OutputFormat
 }
 
-interface State {
-  readonly state: string
-  readonly trace?: string
-  readonly lag_ms?: number | null
-}
-
 export interface Connector {
   readonly info: { readonly name: string; readonly config: Properties }
-  readonly status?: { readonly connector: State; readonly tasks: readonly State[] }
+  readonly status?: ConnectorStatus
 }
 
 /** A sync whose creation or deletion was interrupted has only one connector. */
@@ -40,8 +37,6 @@ export interface TableOffset {
   readonly read_ms?: number
 }
 
-type Offsets<Partition, Offset> = { offsets: { partition: Partition; offset: Offset | null }[] }
-
 const WORKER = {
   name: 'a Connect worker',
   advice: 'use --url for another worker, or start the broker with --with connect, or with --with tables for Iceberg',
@@ -50,22 +45,18 @@ export const POLL_MS = 250
 const STOP_WITHIN_MS = 60_000
 
 export class SyncConnectors {
-  readonly #access: ConnectAccess
+  readonly api: ConnectApi
 
   constructor(options: SyncOptions) {
-    this.#access = findServiceAccess('connect', options)
-  }
-
-  async request<T>(line: `${string} /${string}`, body?: object): Promise<T> {
-    return JSON.parse((await requestService(WORKER, this.#access, line, body && JSON.stringify(body))) || '{}')
+    this.api = connectApi(findServiceAccess('connect', options), WORKER)
   }
 
   async list(): Promise<Sync[]> {
-    const all = await this.request<Record<string, Connector>>('GET /connectors?expand=info')
-    const statuses = await this.request<Record<string, Connector>>('GET /connectors?expand=status&lag=true')
+    const all = await this.api.list(['info'])
+    const statuses = await this.api.list(['status'], 'lag', 'health')
     const syncs = new Map<string, Sync>()
     for (const [connector, { info }] of Object.entries(all)) {
-      const [, name, role = ''] = /^sync-([a-z][a-z\d_-]*)-(source|sink)$/.exec(connector) ?? []
+      const { name, role = '' } = parseSyncName(connector) ?? {}
       if (name !== undefined) syncs.set(name, { ...syncs.get(name), name, [role]: { ...statuses[connector], info } })
     }
     return [...syncs.values()].sort((one, other) => one.name.localeCompare(other.name))
@@ -86,31 +77,27 @@ export class SyncConnectors {
   }
 
   async readTables(name: string): Promise<Map<string, TableOffset>> {
-    const { offsets } = await this.request<Offsets<{ table?: string }, TableOffset>>(
-      `GET /connectors/${namesOf(name).source}/offsets`,
-    )
+    const { offsets } = await this.api.offsets<{ table?: string }, TableOffset>(namesOf(name).source)
     return new Map(offsets.flatMap(({ partition: { table }, offset }) => (table && offset ? [[table, offset]] : [])))
   }
 
   /** Returns the offset up to which the sink has applied each topic. */
   async readApplied(name: string): Promise<Map<string, number>> {
-    const { offsets } = await this.request<Offsets<{ kafka_topic: string }, { kafka_offset: number }>>(
-      `GET /connectors/${namesOf(name).sink}/offsets`,
-    )
+    const { offsets } = await this.api.offsets<{ kafka_topic: string }, { kafka_offset: number }>(namesOf(name).sink)
     return new Map(offsets.map(({ partition, offset }) => [partition.kafka_topic, offset?.kafka_offset ?? 0]))
   }
 
   async listGaps(name: string): Promise<(GapListing & { readonly connector: string })[]> {
     const { source, sink } = namesOf(name)
-    const { gaps } = await this.request<{ gaps: (GapListing & { connector: string })[] }>('GET /gaps')
+    const gaps = await this.api.gaps()
     return gaps.filter(({ connector }) => connector === source || connector === sink)
   }
 
   /** Resolves when the connector's tasks have ended. */
   async stop(connector: string): Promise<void> {
-    await this.request(`PUT /connectors/${connector}/stop`)
+    await this.api.setState(connector, 'stop')
     await waitUntil(STOP_WITHIN_MS, `${connector} has not stopped`, async () => {
-      const status = await this.request<Required<Connector>['status']>(`GET /connectors/${connector}/status`)
+      const status = await this.api.status(connector)
       return status.connector.state === 'STOPPED' && status.tasks.length === 0
     })
   }

@@ -1,5 +1,7 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { addressOfSink, addressOfSource, describeAddress } from '@ottla/connect-databases/sync'
+import { syncHealth } from '@ottla/operations/internal/work-problems'
+import { formatSince } from '../cluster/service-health.ts'
 import { withClient } from '../connection/cluster-access.ts'
 import { printData, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
@@ -14,7 +16,13 @@ import {
 
 export async function listSyncs(options: SyncOptions): Promise<void> {
   const syncs = await new SyncConnectors(options).list()
-  printRows(syncs.map(summarize), ['name', 'state', 'from', 'to'], options.output)
+  const rows = syncs.map(summarize).map((row) => (options.output === 'table' ? { ...row, state: showState(row) } : row))
+  printRows(rows, ['name', 'state', 'from', 'to'], options.output)
+}
+
+/** For scripts, a sync that waits is still `running`, and `health` has the rest. */
+function showState({ state, health }: ReturnType<typeof summarize>): string {
+  return state === 'running' && health.state === 'waiting' ? 'waiting' : state
 }
 
 function summarize({ name, source, sink }: Sync) {
@@ -28,6 +36,7 @@ function summarize({ name, source, sink }: Sync) {
       target &&
       ('connection.url' in target ? describeAddress(addressOfSink(target)) : `tables in ${target['tables.namespace']}`),
     failures,
+    health: syncHealth(name, source?.status, sink?.status),
   }
 }
 
@@ -60,12 +69,11 @@ export async function showStatus(name: string, options: SyncOptions): Promise<vo
   if (summary.state !== 'running' || tables.some(({ state }) => state === 'stopped')) process.exitCode = exitCode.failed
   if (options.output !== 'table') return printData({ ...summary, tables, gaps }, options.output)
   const write = (line: string) => process.stdout.write(`${printable(line)}\n`)
-  write(`${name}: ${summary.state}, from ${summary.from} to ${summary.to}`)
+  write(`${name}: ${showState(summary)}, from ${summary.from} to ${summary.to}`)
   for (const failure of summary.failures) write(failure)
-  // A running task has a trace while it waits for its database.
-  for (const { info, status } of [sync.source, sync.sink])
-    for (const { state, trace } of status?.tasks ?? [])
-      if (state === 'RUNNING' && trace) write(`${info.name}: ${trace.split('\n')[0]}`)
+  const { health } = summary
+  if (health.state === 'stopped') write(health.remedy)
+  if (health.state === 'waiting') write(`${health.reason}${formatSince(health.sinceMs)}`)
   printRows(tables, ['table', 'state', 'snapshot', 'lag', 'gaps'], 'table')
   for (const { table, state, reason } of tables) if (state === 'stopped' && reason) write(`${table}: ${reason}`)
   for (const { id, message } of gaps) write(`gap ${id}: ${message}`)

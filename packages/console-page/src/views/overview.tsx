@@ -5,10 +5,10 @@ import { amount, counted, duration, exact, rate, size } from '../parts/figures.t
 import { Heading, Loaded, Problem, Section, Stats } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { useRead } from '../server.ts'
-import { state } from '../state.ts'
 import { OpenGaps } from './gaps.tsx'
 import { groupColumns } from './groups.tsx'
 import { topicColumns } from './topics.tsx'
+import { WorkProblems } from './work-problems.tsx'
 
 const ALERTS_MAX = 5
 /** The findings that have an alert of their own, or a warning above every view. */
@@ -27,7 +27,7 @@ export function Overview() {
         {(cluster) => (
           <>
             <Alerts {...cluster} />
-            {state.session?.hasConnect && <ConnectorAlerts />}
+            <WorkProblems />
             <OpenGaps />
             <Stats
               of={[
@@ -66,34 +66,6 @@ export function Overview() {
           </>
         )}
       </Loaded>
-    </>
-  )
-}
-
-/** These alerts are fetched separately, so that a slow Connect cluster does not delay the overview. */
-function ConnectorAlerts() {
-  const { data = [], error } = useRead('failed-connectors')
-  if (error !== undefined) return <Problem text={`The state of the connectors is unknown. ${error}`} isMild />
-  return (
-    <>
-      {data.slice(0, ALERTS_MAX).map(({ name, health, failed, tasks }) => (
-        <Problem
-          key={name}
-          text={
-            health === 'FAILED'
-              ? `The connector ${name} has failed.`
-              : `The connector ${name} has ${counted(failed, 'failed task')} of ${tasks}.`
-          }
-          isMild={health !== 'FAILED'}
-        >
-          <a href={href('/connector', { name })}>Show the error</a>
-        </Problem>
-      ))}
-      {data.length > ALERTS_MAX && (
-        <Problem text={`${data.length} connectors have failures.`}>
-          <a href={href('/connectors', { sort: '-failed' })}>Show connectors</a>
-        </Problem>
-      )}
     </>
   )
 }

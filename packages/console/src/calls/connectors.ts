@@ -1,5 +1,6 @@
 import { HttpError } from '@ottla/http-server'
 import { expandAllUnits } from '@ottla/operations'
+import { ConnectApi, type ConnectorStatus } from '@ottla/platform/internal/connect-api'
 import { z } from 'zod'
 import { loginHeaders } from '../access/authorization.ts'
 import { fetchJson } from '../fetch-json.ts'
@@ -8,23 +9,10 @@ import { clusterPermissions } from './cluster-permissions.ts'
 import { type Definition, listProblems, toFormFields, type Validation } from './connector-form.ts'
 import { type ConnectorSettings, parseSettings, withoutSecrets, withSecretsOf } from './connector-settings.ts'
 
-export interface ConnectState {
-  readonly state: string
-  readonly worker_id: string
-  readonly trace?: string
-  /** Kafka's workers do not report it. */
-  readonly lag_ms?: number | null
-}
-
-interface ConnectorStatus {
-  readonly name: string
-  readonly type: string
-  readonly connector: ConnectState
-  readonly tasks: readonly (ConnectState & { readonly id: number })[]
-}
+export type { ConnectState } from '@ottla/platform/internal/connect-api'
 
 /**
- * Returns a function that calls Connect on the user's behalf. A connector runs with its worker's permissions, and
+ * Returns a client that calls Connect on the user's behalf. A connector runs with its worker's permissions, and
  * Connect often has no authentication, so the user needs the corresponding config permission on the cluster.
  */
 export async function connectFor(
@@ -36,15 +24,14 @@ export async function connectFor(
     throw new HttpError(403, `This needs the permission ${needed} on the cluster, together with describe`)
   }
   const headers = loginHeaders(credentials)
-  return <T>(method: string, path: string, body?: object) =>
-    fetchJson<T>('Kafka Connect', connectUrl.replace(/\/$/, '') + path, {
+  return new ConnectApi((method, path, body) =>
+    fetchJson('Kafka Connect', connectUrl.replace(/\/$/, '') + path, {
       method,
       headers: body ? { ...headers, 'content-type': 'application/json' } : headers,
       body: body ? JSON.stringify(body) : null,
-    })
+    }),
+  )
 }
-
-const pathOf = (name: string) => `/connectors/${encodeURIComponent(name)}`
 
 /**
  * Combines the states of a connector and its tasks. Connect reports a connector as RUNNING even if all its tasks have
@@ -57,8 +44,8 @@ function healthOf({ connector, tasks }: ConnectorStatus): string {
 }
 
 async function listConnectors(context: CallContext) {
-  const ask = await connectFor(context, 'describe-configs')
-  const all = await ask<Record<string, { status: ConnectorStatus }>>('GET', '/connectors?expand=status&lag=true')
+  const connect = await connectFor(context, 'describe-configs')
+  const all = await connect.list(['status'], 'lag')
   return Object.values(all).map(({ status }) => {
     const { name, type, connector, tasks } = status
     const failed = tasks.filter(({ state }) => state === 'FAILED').length
@@ -66,8 +53,6 @@ async function listConnectors(context: CallContext) {
     return { name, type, state, health: healthOf(status), worker, tasks: tasks.length, failed, lagMs }
   })
 }
-
-const pluginPathOf = (plugin: string) => `/connector-plugins/${encodeURIComponent(plugin)}/config`
 
 export const connectorReads = {
   /** Lists the connectors that have failed or have failed tasks. It is empty for a user who may not see connectors. */
@@ -80,15 +65,15 @@ export const connectorReads = {
 
   /** Returns the fields of the form for a plug-in's settings. */
   'connector-form': call({ plugin: pathName }, async (context, { plugin }) => {
-    const ask = await connectFor(context, 'describe-configs')
+    const connect = await connectFor(context, 'describe-configs')
     // Only validation reports the recommended values. Some Kafka versions validate a sink only if it has topics.
     const blank = { 'connector.class': plugin, name: 'new', topics: 'topic' }
     try {
-      return toFormFields((await ask<Validation>('PUT', `${pluginPathOf(plugin)}/validate`, blank)).configs)
+      return toFormFields((await connect.validate<Validation>(plugin, blank, { warnings: false })).configs)
     } catch (error) {
       // A plug-in may throw when it validates empty settings. Its definitions are still available.
       if (!(error instanceof HttpError)) throw error
-      const definitions = await ask<Definition[]>('GET', pluginPathOf(plugin))
+      const definitions = await connect.definitions<Definition>(plugin)
       return toFormFields(definitions.map((definition) => ({ definition, value: null })))
     }
   }),
@@ -99,10 +84,10 @@ export const connectorReads = {
   }),
 
   connector: call({ name: pathName }, async (context, { name }) => {
-    const ask = await connectFor(context, 'describe-configs')
+    const connect = await connectFor(context, 'describe-configs')
     const [status, config] = await Promise.all([
-      ask<ConnectorStatus>('GET', `${pathOf(name)}/status?lag=true`).catch(orUnassigned(name)),
-      ask<ConnectorSettings>('GET', `${pathOf(name)}/config`),
+      connect.status(name, 'lag').catch(orUnassigned(name)),
+      connect.config(name),
     ])
     return {
       ...status,
@@ -112,8 +97,8 @@ export const connectorReads = {
   }),
 
   'connector-plugins': call({}, async (context) => {
-    const ask = await connectFor(context, 'describe-configs')
-    const plugins = await ask<{ class: string; type: string }[]>('GET', '/connector-plugins')
+    const connect = await connectFor(context, 'describe-configs')
+    const plugins = await connect.plugins()
     const shorten = (name: string) => name.split('.').at(-1)!
     // Plug-ins of different vendors may have the same short name, so those keep their full names.
     const isUnique = (name: string) => plugins.filter((other) => shorten(other.class) === shorten(name)).length === 1
@@ -129,13 +114,6 @@ function orUnassigned(name: string) {
     return { name, type: 'unknown', connector: { state: 'UNASSIGNED', worker_id: '' }, tasks: [] }
   }
 }
-
-const connectorActions = {
-  pause: ['PUT', '/pause'],
-  resume: ['PUT', '/resume'],
-  restart: ['POST', '/restart?includeTasks=true'],
-  delete: ['DELETE', ''],
-} as const
 
 const settings = z.string().max(1_000_000)
 const audited = <Input extends { settings: string }>(input: Input) => ({
@@ -179,12 +157,11 @@ export const connectorChanges = {
   'check-connector': call(
     newConnector,
     async (context, input) => {
-      const ask = await connectFor(context, 'alter-configs')
+      const connect = await connectFor(context, 'alter-configs')
       const config = buildConfig(input)
       const plugin = config['connector.class']
       if (!plugin) throw new HttpError(400, 'Choose a plug-in, or set connector.class')
-      const path = `${pluginPathOf(pathName.parse(plugin))}/validate?warnings=true`
-      const validation = await ask<Validation>('PUT', path, config)
+      const validation = await connect.validate<Validation>(pathName.parse(plugin), config)
       const warnings = validation.warnings?.map(({ setting, message }) => ({ setting, message })) ?? []
       return { problems: listProblems(validation), ...(warnings.length > 0 && { warnings }) }
     },
@@ -194,9 +171,9 @@ export const connectorChanges = {
   'create-connector': call(
     newConnector,
     async (context, input) => {
-      const ask = await connectFor(context, 'alter-configs')
+      const connect = await connectFor(context, 'alter-configs')
       const config = buildConfig(input)
-      await ask('POST', '/connectors', { name: config.name, config })
+      await connect.create(config.name, config)
       return { name: config.name }
     },
     auditedWithFields,
@@ -206,9 +183,8 @@ export const connectorChanges = {
   'edit-connector': call(
     { name: pathName, settings },
     async (context, { name, settings }) => {
-      const ask = await connectFor(context, 'alter-configs')
-      const path = `${pathOf(name)}/config`
-      await ask('PUT', path, withSecretsOf(await ask<ConnectorSettings>('GET', path), parseSettings(settings)))
+      const connect = await connectFor(context, 'alter-configs')
+      await connect.configure(name, withSecretsOf(await connect.config(name), parseSettings(settings)))
     },
     audited,
   ),
@@ -216,14 +192,13 @@ export const connectorChanges = {
   'change-connector': call(
     { name: pathName, action: z.enum(['pause', 'resume', 'restart', 'delete']) },
     async (context, { name, action }) => {
-      const ask = await connectFor(context, 'alter-configs')
-      const [method, path] = connectorActions[action]
-      await ask(method, pathOf(name) + path)
+      const connect = await connectFor(context, 'alter-configs')
+      await (action === 'restart' || action === 'delete' ? connect[action](name) : connect.setState(name, action))
     },
   ),
 
   'restart-task': call({ name: pathName, task: whole }, async (context, { name, task }) => {
-    const ask = await connectFor(context, 'alter-configs')
-    await ask('POST', `${pathOf(name)}/tasks/${task}/restart`)
+    const connect = await connectFor(context, 'alter-configs')
+    await connect.restartTask(name, task)
   }),
 }

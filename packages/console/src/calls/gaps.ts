@@ -19,13 +19,13 @@ async function findSource(
   if (service === 'links') return linkGapSource(context.client)
   const url = context[`${service}Url`]?.replace(/\/$/, '')
   if (url === undefined) return undefined
-  if (service === 'connect') return restGapSource(service, await connectFor(context, needed))
+  if (service === 'connect') return restGapSource(service, (await connectFor(context, needed)).send)
   const [name, headers] = [service === 'sql' ? 'The SQL server' : 'The table server', loginHeaders(context.credentials)]
   return restGapSource(service, (method, path) => fetchJson(name, url + path, { method, headers }))
 }
 
 /** A user may lack the permission for a whole service, and Kafka's Connect and ksqlDB have no gaps. */
-function hasNothingToShow(error: unknown): boolean {
+export function hasNothingToShow(error: unknown): boolean {
   if (error instanceof KafkaError) return error.errorName === 'CLUSTER_AUTHORIZATION_FAILED'
   return error instanceof HttpError && [403, 404].includes(error.statusCode)
 }

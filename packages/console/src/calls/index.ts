@@ -14,6 +14,7 @@ import { sqlChanges, sqlReads } from './sql.ts'
 import { tableChanges, tableReads } from './tables.ts'
 import { topicChanges, topicReads } from './topics.ts'
 import { transactionChanges, transactionReads } from './transactions.ts'
+import { workReads } from './work-problems.ts'
 
 /** The read calls: `GET /api/NAME`, with the input in the query. */
 export const reads = {
@@ -33,6 +34,7 @@ export const reads = {
   ...sqlReads,
   ...tableReads,
   ...gapReads,
+  ...workReads,
 }
 
 /**

@@ -60,5 +60,9 @@ it('finds a lost controller, and the partitions that reject writes after the los
   play([7, 8, 9], async (client, kill) => {
     await kill(8, 3)
     const { findings } = await checkHealth(client)
-    expect(findings).toMatchObject([{ problem: 'controller down', node: 8 }, { problem: 'below min ISR' }])
+    expect(findings).toMatchObject([
+      { problem: 'controller down', node: 8 },
+      { problem: 'broker down', node: 3 },
+      { problem: 'below min ISR' },
+    ])
   }))

@@ -21,3 +21,9 @@ export const workMetrics = defineMetrics({
 export function workStateOf(status: WorkStatus): WorkStatus['state'] | 'paused' {
   return status.state === 'stopped' && status.isRequested ? 'paused' : status.state
 }
+
+/** Returns the status of a job from those of its parts. */
+export function worstStatus(parts: readonly WorkStatus[]): WorkStatus {
+  const find = (state: string) => parts.find((part) => workStateOf(part) === state)
+  return find('stopped') ?? find('waiting') ?? find('paused') ?? { state: 'working' }
+}

@@ -10,6 +10,7 @@ test('each metric reads its own value, and an unknown lag is missing', () => {
   const unknown = [{ endOffset: -1, committedOffset: 2 }]
   const runner = (id, state, watermark) => ({
     state,
+    health: { state: 'working' },
     query: { id },
     current: state === 'RUNNING' ? { app: { state: 'running' } } : undefined,
     restartCount: 1,

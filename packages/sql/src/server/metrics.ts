@@ -1,5 +1,6 @@
 import { counter, defineMetrics, gauge, type MetricDefinition, type Metrics } from '@ottla/platform'
 import { countGaps, gapMetrics } from '@ottla/platform/gaps'
+import { workMetrics, workStateOf } from '@ottla/platform/internal/work-status'
 import type { PullQueries } from './queries/pull-queries.ts'
 import type { QueryRunner } from './queries/query-runner.ts'
 import type { StatementParts } from './statements/statement-runner.ts'
@@ -81,6 +82,12 @@ export function observeService(
     })),
   )
   metrics.observeAll?.(gapMetrics.open, () => countGaps(runners().flatMap(({ query }) => context.gaps.list(query.id))))
+  metrics.observeAll?.(workMetrics.status, () =>
+    runners().map(({ query, health }) => ({
+      labels: { kind: 'query', name: query.id, state: workStateOf(health) },
+      value: 1,
+    })),
+  )
   observeQueries(sqlMetrics.lag, sumLag)
   observeQueries(sqlMetrics.restoreLag, (runner) => runner.report().restoring?.remainingRecords)
   observeQueries(sqlMetrics.misplacedKeys, (runner) => (runner.hasMisplacedKeys ? 1 : undefined))

@@ -1,6 +1,7 @@
 import type { Producer } from '@ottla/client'
 import { endsWithin } from '@ottla/platform'
 import type { GapListing } from '@ottla/platform/gaps'
+import { type WorkStatus, worstStatus } from '@ottla/platform/internal/work-status'
 import { KafkaStreams, Topology } from '@ottla/streams'
 import type { Catalog } from '../catalog/catalog.ts'
 import type { PersistentQuery } from '../catalog/command.ts'
@@ -187,6 +188,18 @@ export class SqlService {
     const { queries } = await this.#view(caller)
     const statuses = await this.#persistent.report((query) => this.#mayRead(caller, query))
     return statuses.filter(({ id }) => !this.#context.hasLogins || queries.has(id))
+  }
+
+  /** Says for each query that the user may see whether it works on all servers that respond. */
+  async listQueryHealth(caller: SqlCaller): Promise<{ readonly id: string; readonly health: WorkStatus }[]> {
+    const [servers, { details }] = await Promise.all([this.#reportServers(caller), this.checkHealth()])
+    const common: WorkStatus = details.kafka?.isHealthy
+      ? { state: 'working' }
+      : { state: 'waiting', reason: 'the server cannot reach the Kafka brokers', sinceMs: null }
+    const worst = new Map<string, WorkStatus>()
+    for (const { id, health = common } of servers.flatMap(({ statuses }) => statuses ?? []))
+      worst.set(id, worstStatus([worst.get(id) ?? common, health]))
+    return Array.from(worst, ([id, health]) => ({ id, health }))
   }
 
   /** Returns the open gaps of the queries whose sources the user may read. */

@@ -1,4 +1,4 @@
-import { isTransientFailure, TransientError } from '@ottla/platform'
+import { isTransientFailure, messageOf, TransientError } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import type { TaskHost } from './task-host.ts'
 
@@ -20,17 +20,27 @@ export function retryDuringOutage<T>(host: TaskHost, act: () => MaybePromise<T>)
 /** Like `retryDuringOutage`, after a first call has failed. */
 export async function retryAfter<T>(host: TaskHost, firstError: unknown, act: () => MaybePromise<T>): Promise<T> {
   let waitedMs = 0
-  for (let error = firstError, failureCount = 1; ; failureCount++) {
-    if (!isTransientFailure(error)) throw error
-    const backoffMs = await host.waitForRetry?.(waitedMs, error, failureCount)
-    if (backoffMs === undefined) {
-      throw new TransientError(`a serde is unavailable: ${(error as Error).message}`, { cause: error })
+  try {
+    for (let error = firstError, failureCount = 1; ; failureCount++) {
+      if (!isTransientFailure(error)) throw error
+      noteOutage(host, act, error)
+      const backoffMs = await host.waitForRetry?.(waitedMs, error, failureCount)
+      if (backoffMs === undefined) {
+        throw new TransientError(`a serde is unavailable: ${(error as Error).message}`, { cause: error })
+      }
+      waitedMs += backoffMs
+      try {
+        return await act()
+      } catch (next) {
+        error = next
+      }
     }
-    waitedMs += backoffMs
-    try {
-      return await act()
-    } catch (next) {
-      error = next
-    }
+  } finally {
+    host.outages?.delete(act)
   }
+}
+
+/** Shows an outage in the task's report, until `waiter` deletes it from `host.outages`. */
+export function noteOutage(host: TaskHost, waiter: object, error: unknown): void {
+  host.outages?.set(waiter, { reason: messageOf(error), sinceMs: host.outages.get(waiter)?.sinceMs ?? host.now() })
 }

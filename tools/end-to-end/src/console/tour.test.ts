@@ -86,7 +86,7 @@ describe.skipIf(!hasBrowser)('a tour of two clusters, with axe-core', () => {
     await expect.poll(() => textOf('header'), WITHIN).toContain('Failed')
     await inspect('connector')
     await follow('Overview')
-    await sees('The connector archive has failed.')
+    await sees('The task archive/0 has stopped')
     await inspect('overview')
     await open('/topic?name=connect-configs&text=db.password')
     await sees('"db.password":"(hidden)"')

@@ -70,6 +70,9 @@ const incidents: Readonly<Record<string, readonly Series[]>> = {
   ],
   LinkFailed: [level('ottla_link_failed_topics')],
   LinkStalled: [level('ottla_link_stalled_partitions'), level('ottla_link_sync_problems')],
+  WorkStopped: [level('ottla_work_status{state="stopped"}'), level('ottla_work_status{state="paused"}', 1, 1)],
+  WorkWaiting: [level('ottla_work_status{state="waiting"}'), level('ottla_work_status{state="working"}', 1, 1)],
+  OpenGap: [level('ottla_open_gaps{code="READER_OVERTAKEN"}')],
   ClientThrottled: [rises('kafka_server_quota_throttle_time_ms_total', 45_000)],
 }
 

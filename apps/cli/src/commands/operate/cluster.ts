@@ -18,8 +18,15 @@ export function clusterCommand(): Command {
   add('describe', 'Show the cluster id and the brokers with their partition counts.', true).action(describeCluster)
   add(
     'health',
-    'Check the controllers, brokers, disks and partitions; exits with 1 unless all are known to be healthy.',
-  ).action(showHealth)
+    'Check the controllers, brokers, disks and partitions; exits with 1 unless all are known to be healthy. Also list the connectors, syncs, queries, links and groups that do not work, and the open gaps.',
+  )
+    .option('--services', 'let that list affect the exit code, and add it to the JSON and YAML output')
+    .option('--connect-url <url>', 'a Connect worker; defaults to OTTLA_CONNECT_URL or the profile')
+    .option('--sql-url <url>', 'a SQL server; defaults to OTTLA_SQL_URL or the profile')
+    .option('--tables-url <url>', 'a table server; defaults to OTTLA_TABLES_URL or the profile')
+    .option('--user <user:password>', 'the login for these servers')
+    .option('--token <token>', 'a bearer token instead')
+    .action(showHealth)
   rejectUnknownCommands(cluster)
   addBalancer(cluster)
   confirmOptions(add('drain', 'Move all replicas away from a broker, and show the progress. Repeat it to resume.'))

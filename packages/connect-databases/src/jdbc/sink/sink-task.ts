@@ -18,7 +18,7 @@ import {
   type WriteFailure,
 } from '@ottla/connect/internal/changes'
 import { type Column, qualifiedName, type SqlValue } from '../../sql/database.ts'
-import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import { KeyCheck } from './key-check.ts'
 import { type RowPlan, RowPlanner } from './row-plan.ts'
@@ -194,7 +194,7 @@ export class JdbcSinkTask implements SinkTask {
   /** Whether an error concerns one table, and a retry would not help. A wrong login concerns all of them. */
   #isFaultOfTable(error: unknown): error is ConnectError {
     if (this.#core.stopped === undefined || !this.#database.isConnected) return false
-    return error instanceof SqlError && !isTransient(error) && this.#isFresh
+    return error instanceof SqlError && error.failureClass === 'permanent' && this.#isFresh
   }
 
   #knownPlan({ topic, key, keySchema, value, valueSchema }: SinkRecord): RowPlan | undefined {

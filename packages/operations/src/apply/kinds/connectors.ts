@@ -1,6 +1,8 @@
 import { isSecretSetting, messageOf } from '@ottla/platform'
+import { ConnectApi } from '@ottla/platform/internal/connect-api'
 import { defaultsNames } from '@ottla/platform/internal/defaults'
 import { HIDDEN_SECRET } from '../../security/connect-secrets.ts'
+import type { Services } from '../adapter.ts'
 import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Step, variableFor } from '../adapter.ts'
 import type { DeclaredConnector } from '../declaration.ts'
 import { escapeVariables } from '../file/variables.ts'
@@ -29,8 +31,8 @@ const OTHER_DEFAULTS: Risk = {
   type: 'key-moves',
   reason: 'other defaults can change the types of fields, the registered schemas and the bytes of keys',
 }
-const VERBS = { running: 'resume', paused: 'pause', stopped: 'stop' }
-const pathOf = (name: string) => `/connectors/${encodeURIComponent(name)}`
+const VERBS = { running: 'resume', paused: 'pause', stopped: 'stop' } as const
+const apiOf = ({ connect }: Services) => new ConnectApi((method, path, body) => connect!.request(method, path, body))
 
 /** Whether a connector names the topics that it reads, as every sink does. */
 function readsTopics(config: Config): boolean {
@@ -43,20 +45,16 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
   service: 'connect',
 
   async read(services, declaration, depth) {
-    const connect = services.connect!
-    type Listed = Record<string, { info: { config: Config }; status?: { connector: { state: string } } }>
-    const listed = await connect.request<Listed>('GET', '/connectors?expand=info&expand=status')
+    const connect = apiOf(services)
+    const listed = await connect.list(['info', 'status'])
     const found = new Map<string, ConnectorState>()
     for (const [name, { info, status }] of Object.entries(listed)) {
       const state = status?.connector.state.toLowerCase()
       const needsTopics = depth === 'names' && declaration.prefixes.length > 0
-      const used = needsTopics
-        ? await connect.request<Record<string, { topics: string[] }>>('GET', `${pathOf(name)}/topics`)
-        : {}
       found.set(name, {
         config: info.config,
         state: state === 'paused' || state === 'stopped' ? state : 'running',
-        topics: used[name]?.topics ?? [],
+        topics: needsTopics ? await connect.topics(name) : [],
       })
     }
     return found
@@ -122,9 +120,11 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
   async check(services, steps, context) {
     for (const { name, at, work } of steps) {
       if (work.config === undefined) continue
-      const path = `/connector-plugins/${encodeURIComponent(work.config['connector.class']!)}/config/validate?warnings=true`
       try {
-        const { configs, warnings = [] } = await services.connect!.request<Validation>('PUT', path, work.config)
+        const { configs, warnings = [] } = await apiOf(services).validate<Validation>(
+          work.config['connector.class']!,
+          work.config,
+        )
         for (const { value } of configs)
           for (const error of value?.errors ?? []) context.problem(at, `connector ${name}: ${value!.name}: ${error}`)
         for (const { setting, message } of warnings)
@@ -136,15 +136,14 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
   },
 
   apply(services, steps, report) {
-    const connect = services.connect!
+    const connect = apiOf(services)
     const send = async ({ name, action, work: { config, state } }: Step<Work>) => {
-      if (action === 'delete') return connect.request('DELETE', pathOf(name))
-      if (action === 'create')
-        return connect.request('POST', '/connectors', { name, config, initial_state: state?.toUpperCase() })
-      const setState = () => state && connect.request('PUT', `${pathOf(name)}/${VERBS[state]}`)
+      if (action === 'delete') return connect.delete(name)
+      if (action === 'create') return connect.create(name, config!, state?.toUpperCase())
+      const setState = () => state && connect.setState(name, VERBS[state])
       // A connector must not run with its old settings after a resume, nor with its new ones before a pause.
       if (state !== 'running') await setState()
-      if (config !== undefined) await connect.request('PUT', `${pathOf(name)}/config`, config)
+      if (config !== undefined) await connect.configure(name, config)
       return state === 'running' && setState()
     }
     return inTurn(steps, send, report)

@@ -1,3 +1,4 @@
+import type { WorkStatus } from '@ottla/platform/internal/work-status'
 import type { HostInfo } from '@ottla/streams'
 import type { ReadBounds } from '../../run/pull-evaluator.ts'
 import type { Row } from '../../types/value.ts'
@@ -29,6 +30,8 @@ export function slowestWatermark(all: readonly (QueryWatermark | undefined)[]): 
 export interface QueryStatus {
   readonly id: string
   readonly state: QueryState
+  /** A server of an earlier release does not report it. */
+  readonly health?: WorkStatus
   readonly errors: readonly QueryFailure[]
   readonly tasks: readonly {
     readonly taskId: string

@@ -1,4 +1,5 @@
 import { maskUrlPasswords, messageOf } from '@ottla/platform'
+import { fetchService, jsonRequest } from '@ottla/platform/internal/fetch-service'
 import type { ConnectApi } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
@@ -17,19 +18,8 @@ export function createConnectClient(settings: SqlSettings): ConnectApi | undefin
         )
       }
       try {
-        const response = await fetch(url + path, {
-          method,
-          headers: {
-            ...(authorization !== undefined && { authorization }),
-            ...(body && { 'content-type': 'application/json' }),
-          },
-          body: body === undefined ? null : JSON.stringify(body),
-          redirect: 'error',
-          signal: AbortSignal.timeout(settings.get('ksql.connect.request.timeout.ms')),
-        })
-        const text = await response.text()
-        const isJson = text !== '' && response.headers.get('content-type')?.includes('json')
-        return { status: response.status, body: isJson ? JSON.parse(text) : undefined }
+        const timeoutMs = settings.get('ksql.connect.request.timeout.ms')
+        return await fetchService(url + path, jsonRequest(method, authorization, body), { timeoutMs })
       } catch (cause) {
         const reason = messageOf((cause as Error).cause ?? cause)
         throw new ServiceError(

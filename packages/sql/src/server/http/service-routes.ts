@@ -67,6 +67,7 @@ export const serviceRoutes: readonly Route<SqlCall>[] = [
     if (status === undefined) throw new ServiceError('notFound', `There is no command ${params['*']}.`)
     return status
   }),
+  get('/queries/health', async ({ service, caller }) => ({ queries: await service.listQueryHealth(caller) })),
   get('/gaps', async ({ service, caller }) => ({ gaps: await service.listGaps(caller) })),
   {
     method: 'POST',

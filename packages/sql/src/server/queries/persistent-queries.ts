@@ -74,8 +74,14 @@ export class PersistentQueries {
     const hidden = "The message is hidden, because this user may not read the query's sources."
     const reports = [...this.#runners.values()].map(async (runner) => {
       const status = runner.report()
-      if (status.errors.length === 0 || (await mayRead(runner.query))) return status
-      return { ...status, errors: status.errors.map((error) => ({ ...error, errorMessage: hidden })) }
+      const { health } = status
+      const hasReason = health !== undefined && health.state !== 'working'
+      if ((status.errors.length === 0 && !hasReason) || (await mayRead(runner.query))) return status
+      return {
+        ...status,
+        ...(hasReason && { health: { ...health, reason: hidden } }),
+        errors: status.errors.map((error) => ({ ...error, errorMessage: hidden })),
+      }
     })
     return Promise.all(reports)
   }

@@ -1,6 +1,7 @@
-import { ClientError } from '@ottla/client'
-import { AssertionError, backoffAfter, messageOf } from '@ottla/platform'
+import { ClientError, isRetriableError } from '@ottla/client'
+import { AssertionError, backoffAfter, classifyFailure, messageOf } from '@ottla/platform'
 import { formatGap, type Gap, type GapListing, type GapPolicy } from '@ottla/platform/gaps'
+import type { WorkStatus } from '@ottla/platform/internal/work-status'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import { FAIL_ON_ROW_SETTING, type PersistentQuery } from '../../catalog/command.ts'
@@ -61,7 +62,10 @@ export class QueryRunner {
   readonly #errors: QueryFailure[] = []
   readonly #ended: Promise<void>
   #query: PersistentQuery
-  #isFailed = false
+  /** The last failure, until the query runs again. */
+  #failure: WorkStatus | undefined
+  /** When the query last began to start or rebalance. It is undefined while the query runs. */
+  #startingSinceMs: number | undefined
   #onUpdate: (() => void) | undefined
   #inputIds: Readonly<Record<string, string>> | undefined
   #placement = { isMisplaced: false, untilMs: 0 }
@@ -71,6 +75,7 @@ export class QueryRunner {
     this.chain = chain
     this.#context = context
     this.#query = query
+    this.#startingSinceMs = context.client.clock.now()
     this.log = context.logs.open(query.id)
     this.#ended = this.#run(after)
   }
@@ -80,7 +85,33 @@ export class QueryRunner {
   }
 
   get state(): QueryStatus['state'] {
-    return this.#isFailed || this.#stoppingGaps.length > 0 ? 'ERROR' : this.#query.isPaused ? 'PAUSED' : 'RUNNING'
+    return this.#failure !== undefined || this.#stoppingGaps.length > 0
+      ? 'ERROR'
+      : this.#query.isPaused
+        ? 'PAUSED'
+        : 'RUNNING'
+  }
+
+  get health(): WorkStatus {
+    const { id, isPaused } = this.#query
+    const [gap] = this.#stoppingGaps
+    if (gap !== undefined)
+      return {
+        state: 'stopped',
+        reason: gap.message,
+        remedy: `To accept the gap, run: ottla gaps acknowledge ${gap.id} --of ${id}`,
+      }
+    if (this.#failure !== undefined) return this.#failure
+    if (isPaused)
+      return { state: 'stopped', reason: 'a user has paused it', remedy: `Run: RESUME ${id};`, isRequested: true }
+    const outage = this.#listTasks().find((task) => task.outage)?.outage
+    if (outage !== undefined) return { state: 'waiting', ...outage }
+    if (this.#startingSinceMs === undefined) return { state: 'working' }
+    return {
+      state: 'waiting',
+      reason: 'it is joining its group or restoring its state',
+      sinceMs: this.#startingSinceMs,
+    }
   }
 
   /** True if a task on this server has met a key in another partition than the plan expects. */
@@ -125,6 +156,7 @@ export class QueryRunner {
       storeLags,
       id: this.#query.id,
       state: this.state,
+      health: this.health,
       errors: [
         ...this.#errors,
         ...this.#describeMisplaced(tasks),
@@ -215,7 +247,9 @@ export class QueryRunner {
           await gaps.reportOtherOvertaken(id, applicationIdOf(settings, id), [...inputTopicsOf(this.#query)])
         // If the gap could not be stored, the query restarts as after any failure, and meets it again.
         if (isStopAtGap(error) && (await this.#waitForAcknowledgements())) continue
-        failureCount = clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
+        // The delay must not grow during an outage, or the query would stay down long after its end.
+        failureCount =
+          failureClassOf(error) === 'outage' || clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
         const delayMs = Math.round(backoffAfter(failureCount, backoff))
         this.#recordFailure(withRemedy(error, id), delayMs)
         // The sleep rejects only when the query is stopped.
@@ -244,7 +278,8 @@ export class QueryRunner {
     if (this.#stopping.signal.aborted) return
     const { topology, table, application } = buildQuery(this.#context, this.#query, this.log, onGap)
     const onStateChange = (state: string) => {
-      if (state === 'running') this.#isFailed = false
+      if (state === 'running') this.#failure = undefined
+      this.#startingSinceMs = state === 'running' ? undefined : (this.#startingSinceMs ?? client.clock.now())
     }
     const pipeline = toPipeline(this.#context, this.chain)
     const options = toStreamsOptions(this.#context, { ...application, inputIds: this.#inputIds })
@@ -257,7 +292,12 @@ export class QueryRunner {
 
   #recordFailure(error: unknown, delayMs: number): void {
     const { client, settings, logger } = this.#context
-    this.#isFailed = true
+    const reason = messageOf(error)
+    const sinceMs = this.#failure?.state === 'waiting' ? this.#failure.sinceMs : client.clock.now()
+    this.#failure =
+      failureClassOf(error) === 'permanent'
+        ? { state: 'stopped', reason, remedy: 'Fix the cause. The server restarts the query by itself' }
+        : { state: 'waiting', reason, sinceMs }
     this.#errors.push({ timestamp: client.clock.now(), errorMessage: messageOf(error), type: classify(error) })
     if (this.#errors.length > settings.get('ksql.query.error.max.queue.size')) this.#errors.shift()
     this.log.threadError(error)
@@ -266,6 +306,9 @@ export class QueryRunner {
     else logger.error({ queryId: this.#query.id, error, delayMs }, 'a query has failed and will restart')
   }
 }
+
+const failureClassOf = (error: unknown) =>
+  classifyFailure(error, (one) => (isRetriableError(one) ? 'outage' : undefined))
 
 function describeStop(queryId: string, { id, code, message, lastMs }: GapListing): QueryFailure {
   const errorMessage = `The query has stopped at the gap ${code}: ${message}. To go on without that, run: ottla gaps acknowledge ${id} --of ${queryId}`

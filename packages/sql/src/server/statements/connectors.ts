@@ -1,18 +1,9 @@
+import { ConnectApi, type ConnectorStatus } from '@ottla/platform/internal/connect-api'
 import type { Statement } from '../../syntax/statement.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
-import type { ConnectApi } from '../service-context.ts'
+import type { ConnectApi as ConnectTransport } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Entity } from './entity.ts'
-
-interface ConnectorStatus {
-  readonly type: string
-  readonly connector: { readonly state: string }
-  readonly tasks: readonly { readonly state: string }[]
-}
-
-interface ConnectorInfo {
-  readonly config: Readonly<Record<string, string>>
-}
 
 type CreateConnector = Extract<Statement, { kind: 'createConnector' }>
 
@@ -29,16 +20,16 @@ export class Connectors {
   readonly #api: ConnectApi
   readonly #caller: SqlCaller
 
-  constructor(api: ConnectApi | undefined, caller: SqlCaller) {
+  constructor(api: ConnectTransport | undefined, caller: SqlCaller) {
     if (api === undefined)
       throw new ServiceError('badStatement', 'The server has no Connect worker. Set ksql.connect.url.')
-    this.#api = api
+    this.#api = new ConnectApi(async (method, path, body) => checkStatus(await api.request(method, path, caller, body)))
     this.#caller = caller
   }
 
   async create({ name, type, ifNotExists, properties }: CreateConnector): Promise<Entity> {
     const config = { ...Object.fromEntries(properties.map((property) => [property.name, property.value])), name }
-    if (await this.#find(pathOf(name))) {
+    if (await exists(this.#api.info(checkName(name)))) {
       if (ifNotExists) return { '@type': 'warning_entity', message: `Connector ${name} already exists` }
       throw new ServiceError('badStatement', `The connector ${name} already exists.`)
     }
@@ -52,24 +43,23 @@ export class Connectors {
         `${className} is a ${plugin.type} connector. Use CREATE ${plugin.type.toUpperCase()} CONNECTOR.`,
       )
     }
-    const info = await this.#request('POST', '/connectors', { name, config })
+    const info = await this.#api.create(name, config)
     // Connect reports no status until a worker has started the connector, so the next statement would not find it.
-    for (let attempt = 0; attempt < STATUS_ATTEMPTS && !(await this.#find(`${pathOf(name)}/status`)); attempt++) {
+    for (let attempt = 0; attempt < STATUS_ATTEMPTS && !(await exists(this.#api.status(name))); attempt++) {
       await this.#caller.client.clock.sleep(STATUS_RETRY_MS)
     }
     return { '@type': 'connector_info', info }
   }
 
   async drop(name: string, ifExists: boolean): Promise<Entity> {
-    if (ifExists && !(await this.#find(pathOf(name))))
+    if (ifExists && !(await exists(this.#api.info(checkName(name)))))
       return { '@type': 'warning_entity', message: `Connector '${name}' does not exist.` }
-    await this.#request('DELETE', pathOf(name))
+    await this.#api.delete(checkName(name))
     return { '@type': 'drop_connector', connectorName: name }
   }
 
   async list(type: 'SOURCE' | 'SINK' | undefined): Promise<Entity> {
-    type Expanded = Record<string, { readonly status: ConnectorStatus; readonly info: ConnectorInfo }>
-    const all = Object.entries(await this.#request<Expanded>('GET', '/connectors?expand=status&expand=info'))
+    const all = Object.entries(await this.#api.list(['status', 'info']))
     const connectors = all
       .filter(([, { status }]) => type === undefined || status.type.toUpperCase() === type)
       .map(([name, { status, info }]) => ({
@@ -87,12 +77,12 @@ export class Connectors {
 
   /** `describeSources` returns the descriptions of the streams and tables on the connector's topics. */
   async describe(name: string, describeSources: (topics: readonly string[]) => Promise<object[]>): Promise<Entity> {
-    const [status, { config }, used] = await Promise.all([
-      this.#request<ConnectorStatus>('GET', `${pathOf(name)}/status`),
-      this.#request<ConnectorInfo>('GET', pathOf(name)),
-      this.#request<Record<string, { readonly topics: readonly string[] }>>('GET', `${pathOf(name)}/topics`),
+    checkName(name)
+    const [status, { config }, topics] = await Promise.all([
+      this.#api.status(name),
+      this.#api.info(name),
+      this.#api.topics(name),
     ])
-    const topics = used[name]?.topics ?? []
     return {
       '@type': 'connector_description',
       connectorClass: config['connector.class'],
@@ -103,18 +93,18 @@ export class Connectors {
   }
 
   async #listPlugins(): Promise<{ className: string; type: string; version: string }[]> {
-    const plugins = await this.#request<{ class: string; type: string; version: string }[]>('GET', '/connector-plugins')
+    const plugins = await this.#api.plugins()
     return plugins.map(({ class: className, type, version }) => ({ className, type, version }))
   }
+}
 
-  async #find(path: string): Promise<boolean> {
-    const response = await this.#api.request('GET', path, this.#caller)
-    if (response.status !== 404) checkStatus(response)
-    return response.status !== 404
-  }
-
-  async #request<T>(method: string, path: string, body?: object): Promise<T> {
-    return checkStatus(await this.#api.request(method, path, this.#caller, body)) as T
+async function exists(request: Promise<unknown>): Promise<boolean> {
+  try {
+    await request
+    return true
+  } catch (error) {
+    if (error instanceof ServiceError && error.kind === 'notFound') return false
+    throw error
   }
 }
 
@@ -127,10 +117,10 @@ function checkStatus({ status, body }: { readonly status: number; readonly body:
   )
 }
 
-function pathOf(name: string): string {
+function checkName(name: string): string {
   // A URL parser would resolve these names as steps in the path, even if they are escaped.
   if (/^\.{0,2}$/.test(name)) throw new ServiceError('badStatement', `"${name}" is not a valid name for a connector.`)
-  return `/connectors/${encodeURIComponent(name)}`
+  return name
 }
 
 function summarize({ connector, tasks }: ConnectorStatus): string {

@@ -1,5 +1,6 @@
 import { backoffAfter, type Clock, OUTAGE_BACKOFF } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../../maybe-promise.ts'
+import { noteOutage } from '../../runtime/outages.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { InputPartition } from './input-partition.ts'
 import type { TaskInput } from './task-input.ts'
@@ -139,6 +140,7 @@ export class InputMerge {
       const reading = partition.readHead()
       if (reading !== undefined) return reading
       if (partition.outage !== undefined) return this.#backOff(entry)
+      entry.input.task.host.outages?.delete(partition)
       if (partition.head !== undefined) this.#insert(entry)
       else if (empty === undefined) empty = [partition]
       else empty.push(partition)
@@ -196,6 +198,7 @@ export class InputMerge {
     if (this.#retryAtMs === undefined) {
       this.#outageCount++
       this.#retryAtMs = this.#nowMs + backoffAfter(this.#outageCount, OUTAGE_BACKOFF)
+      noteOutage(input.task.host, partition, partition.outage)
       input.task.host.warn('a deserializer is unavailable; retrying the record', partition.outage)
     } else if (this.#nowMs >= this.#retryAtMs) {
       this.#retryAtMs = undefined

@@ -41,6 +41,7 @@ export function instanceHost(
   return {
     ...output,
     waitForRetry,
+    outages: new Map(),
     applicationId: settings.applicationId,
     cacheMaxBytes: settings.task.cacheMaxBytes,
     persistentRows: (name) => state!.persistentRows(name),
