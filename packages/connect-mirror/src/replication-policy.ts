@@ -33,12 +33,19 @@ export class ReplicationPolicy {
    * cycle.
    */
   cameFrom(topic: string, alias: string): boolean {
-    return this.#keepsName(topic) ? alias === this.#sourceAlias : this.#parts(topic).slice(0, -1).includes(alias)
+    let rest = topic
+    for (const part of this.#parts(topic).slice(0, -1)) {
+      if (this.#keepsName(rest)) break
+      if (part === alias) return true
+      rest = rest.slice(part.length + this.#separator.length)
+    }
+    return this.#keepsName(rest) && alias === this.#sourceAlias
   }
 
   /** Whether the topic has left the source cluster before, and has come back under any alias. */
   hasReturned(topic: string): boolean {
-    return !this.#isIdentity && this.cameFrom(topic, this.#sourceAlias)
+    const hasPrefix = !this.#isIdentity && this.#sourceAlias !== '' && this.#separator !== ''
+    return hasPrefix && this.cameFrom(topic, this.#sourceAlias)
   }
 
   isHeartbeats(topic: string): boolean {

@@ -1,14 +1,5 @@
 import { type ConfigOf, type Original, originalSetting } from '@ottla/connect'
-import {
-  atLeast,
-  JavaPattern,
-  messageOf,
-  notEmpty,
-  oneOf,
-  optional,
-  positiveOrDefault,
-  required,
-} from '@ottla/connect/parts'
+import { atLeast, JavaPattern, messageOf, oneOf, optional, positiveOrDefault, required } from '@ottla/connect/parts'
 
 export const JAVA_PACKAGE = 'org.apache.kafka.connect.mirror'
 
@@ -49,8 +40,13 @@ const replicas = (value: number, topics: string) =>
 
 export const flowSettings = {
   enabled: flag(true, 'Whether topics and groups are replicated. Heartbeats do not depend on it.'),
-  'source.cluster.alias': required('STRING', 'The name of the source cluster.', { check: notEmpty }),
-  'target.cluster.alias': optional('STRING', 'target', 'The name of the target cluster.', { check: notEmpty }),
+  'source.cluster.alias': required('STRING', 'The name of the source cluster.'),
+  'target.cluster.alias': optional('STRING', 'target', 'The name of the target cluster.'),
+  'alias.override.enabled': optional(
+    'BOOLEAN',
+    null,
+    'Whether a dedicated MirrorMaker applies these two aliases instead of the names in `clusters`. By default it does, except to a flow that release 0.5 or earlier has started. Only Ottla has this setting.',
+  ),
   'source.cluster.bootstrap.servers': optional('STRING', null, 'The brokers of the source cluster.', {
     importance: 'HIGH',
   }),
@@ -63,9 +59,7 @@ export const flowSettings = {
     `${JAVA_PACKAGE}.DefaultReplicationPolicy`,
     `${JAVA_PACKAGE}.IdentityReplicationPolicy`,
   ),
-  'replication.policy.separator': optional('STRING', '.', 'The separator between the alias and the topic name.', {
-    check: notEmpty,
-  }),
+  'replication.policy.separator': optional('STRING', '.', 'The separator between the alias and the topic name.'),
   'replication.policy.internal.topic.separator.enabled': flag(
     true,
     'Whether the topics for checkpoints and offset syncs use that separator too.',
@@ -113,8 +107,8 @@ export const sourceSettings = {
   'use.defaults.from': optional(
     'STRING',
     'target',
-    'The cluster whose default applies if a source topic does not set a config.',
-    oneOf('source', 'target'),
+    'The cluster whose default applies if a source topic does not set a config. Empty means `target`.',
+    oneOf('source', 'target', ''),
   ),
   'refresh.topics.enabled': flag(true, 'Whether new topics and partitions are found while the connector runs.'),
   'refresh.topics.interval.seconds': interval(600, 'to check for new topics and partitions'),

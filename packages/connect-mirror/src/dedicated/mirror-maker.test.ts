@@ -559,3 +559,33 @@ test('warns once of a copied permission that the source has revoked', () =>
     await world.sleep(4_000)
     expect(warnings).toMatchObject([{ ...acl, resourceName: 'a.t' }])
   }, withAuthorizer))
+
+test.each([
+  ['a.orders', { 'ssl.truststore.location': '', 'b.sasl.mechanism': '', 'a.consumer.sasl.jaas.config': '' }],
+  ['east.orders', { 'source.cluster.alias': 'east' }],
+  ['orders', { 'source.cluster.alias': '', 'target.cluster.alias': '', 'replication.policy.separator': '' }],
+])('copies records and group offsets to %s with %j', (topic, settings) =>
+  twoClusters(async ({ a, b, start, eventually }) => {
+    await write(a, 'orders', 0, 3)
+    await a.admin.groups.commit('billing', [{ topic: 'orders', partition: 0, offset: 3 }])
+    await start('one', { ...settings, 'sync.group.offsets.enabled': 'true' })
+    await eventually(async () =>
+      expect(await b.admin.groups.committed('billing')).toMatchObject([{ topic, offset: 3 }]),
+    )
+    expect(await numbersIn(b, topic)).toEqual(range(0, 3))
+  }),
+)
+
+test('keeps the topics of a flow that has run without its alias, until it is told to apply that', () =>
+  twoClusters(async ({ a, b, start, eventually }) => {
+    const runs = [{ 'alias.override.enabled': 'false' }, {}, {}, { 'alias.override.enabled': 'true' }, {}]
+    for (const [run, settings] of runs.entries()) {
+      await write(a, 'orders', run, run + 1)
+      const node = await start(`node${run}`, { 'source.cluster.alias': 'east', ...settings })
+      await eventually(async () =>
+        expect(await numbersIn(b, run < 3 ? 'a.orders' : 'east.orders')).toEqual(range(0, run + 1)),
+      )
+      expect((await topicsOf(b)).includes('east.orders')).toBe(run >= 3)
+      await node.stop()
+    }
+  }))

@@ -3,6 +3,7 @@ import { messageOf, pause, sameProperties } from '@ottla/connect/parts'
 import { type ConnectorStatus, type RunningWorker, startWorker, type WorkerOptions } from '@ottla/connect/worker'
 import type { Platform } from '@ottla/platform'
 import { mirrorConnectors } from '../connectors.ts'
+import { settleAliases } from './flow-aliases.ts'
 import { type FlowPlan, planMirrorMaker } from './mirror-plan.ts'
 
 export interface MirrorMakerOptions extends Pick<WorkerOptions, 'platform' | 'guard' | 'logLevel' | 'taskModule'> {
@@ -33,10 +34,12 @@ const ADVISE_EVERY_MS = 60_000
 
 /** Starts a node of a dedicated MirrorMaker. Nodes with the same settings share the work. */
 export async function startMirrorMaker(options: MirrorMakerOptions): Promise<RunningMirrorMaker> {
-  const { flows: plans, ignored } = planMirrorMaker(options.properties, options.clusters)
+  const { flows: plans, ignored, differences } = planMirrorMaker(options.properties, options.clusters)
   const platform = options.platform ?? connectorContext().platform
   for (const setting of ignored)
     platform.logger.warn({ setting }, 'ignored a setting that is unknown, or needs a cluster or flow as its prefix')
+  for (const setting of differences)
+    platform.logger.warn({ setting }, 'this setting applies, although the MirrorMaker of Kafka 4 would ignore it')
   if (!plans.some(({ isEnabled }) => isEnabled))
     platform.logger.warn({}, 'no flow is enabled, so only heartbeats are written')
   const stopping = new AbortController()
@@ -79,7 +82,9 @@ async function startFlow(
     })
     const { herder } = worker
     for (const connector of plan.connectors) await herder.checkConnector(connector)
-    void lead(worker, plan, { platform, signal })
+    const first = plan.connectors[0]!.name!
+    const stored = herder.connectorNames().includes(first) ? herder.info(first).config : undefined
+    void lead(worker, settleAliases(plan, stored, platform.logger), { platform, signal })
     return {
       source,
       target,

@@ -23,6 +23,7 @@ test('routes settings to the same workers and connectors as Kafka does', () => {
     'a->b.topics': 'x.*',
     'producer.acks': '1',
     topcs: 'y',
+    'a->B.topics': 'x',
   })
   const { worker, connectors } = flows[0]!
   expect(worker).toMatchObject({
@@ -43,7 +44,7 @@ test('routes settings to the same workers and connectors as Kafka does', () => {
     'source.consumer.fetch.min.bytes': '7',
     'target.cluster.security.protocol': 'SASL_SSL',
   })
-  expect(ignored).toEqual(['producer.acks', 'topcs'])
+  expect(ignored).toEqual(['producer.acks', 'topcs', 'a->B.topics'])
   expect(JSON.stringify(flows[1])).not.toContain('B:1')
 })
 
@@ -57,7 +58,10 @@ test('a disabled flow writes heartbeats, unless heartbeats are disabled too', ()
 test.each([
   [{ clusters: 'a' }, 'two clusters or more'],
   [{ clusters: 'a b, c' }, 'a b is not a valid cluster alias'],
-  [{ 'a->B.topics': 'x' }, 'a->B.topics does not begin with a flow between two known clusters'],
+  [
+    { 'a->b.enabled': 'false', 'a->B.enabled': 'true' },
+    'a->B.enabled does not begin with a flow between two known clusters',
+  ],
   [{ 'a->b.enabled': 'yes' }, 'enabled of a->b is "yes"'],
   [{ 'b.bootstrap.servers': '' }, 'b.bootstrap.servers has to be set'],
   [{ 'a->b.enabled': 'false', 'emit.heartbeats.enabled': 'false' }, 'no flow would run'],

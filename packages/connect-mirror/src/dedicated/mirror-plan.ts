@@ -22,6 +22,8 @@ export interface MirrorPlan {
   readonly flows: readonly FlowPlan[]
   /** The names of settings in the file that have no effect. */
   readonly ignored: readonly string[]
+  /** The names of settings that apply here, although the MirrorMaker of Kafka 4 ignores them in this file. */
+  readonly differences: readonly string[]
 }
 
 const ROLES = ['producer', 'consumer', 'admin']
@@ -29,6 +31,10 @@ const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter'
 const OF_ALL_CLUSTERS = /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/
 const OF_ALL_WORKERS =
   /^((offset|config|status)\.storage\.|(key|value|header)\.converter|internal\.topics\.|task\.|worker\.|config\.providers|plugin\.path$)/
+/** Templates leave these empty for a cluster without TLS or a login. */
+const UNSET_IF_EMPTY = /^((producer|consumer|admin)\.)?(sasl\.|ssl\.(key|truststore))/
+/** Without a flow's prefix, these would give the opposite flow the wrong clusters. */
+const BROKERS_OF_SIDE = /^(source|target)\.cluster\.bootstrap\.servers$/
 const NESTED_IN_CONNECTORS = /^(transforms|predicates|topic\.creation)\./
 /**
  * Settings that are accepted without a warning. Nodes need no internal REST API, because each writes its own task
@@ -42,14 +48,13 @@ const ACCEPTED = ['clusters', 'dedicated.mode.enable.internal.rest']
  */
 export function planMirrorMaker(properties: Properties, targets: readonly string[] = []): MirrorPlan {
   const aliases = [...new Set(splitList(properties.clusters))]
-  checkAliases(properties, aliases, targets)
+  checkAliases(aliases, targets)
   const pairs = aliases.flatMap((source) =>
     aliases.filter((target) => target !== source).map((target) => ({ source, target })),
   )
   const flows = pairs
     .filter(({ target }) => targets.length === 0 || targets.includes(target))
     .flatMap(({ source, target }) => planFlow(properties, source, target) ?? [])
-  if (flows.length === 0) throw new ConfigError('no flow would run: enable one with SOURCE->TARGET.enabled=true')
   const prefixes = [...aliases, ...pairs.map(({ source, target }) => `${source}->${target}`)].map((name) => `${name}.`)
   const isUsed = (name: string) =>
     ACCEPTED.includes(name) ||
@@ -57,10 +62,43 @@ export function planMirrorMaker(properties: Properties, targets: readonly string
     OF_ALL_CLUSTERS.test(name) ||
     OF_ALL_WORKERS.test(name) ||
     isOfConnectors(name)
-  return { flows, ignored: Object.keys(properties).filter((name) => !isUsed(name)) }
+  const ignored = Object.keys(properties).filter((name) => !isUsed(name) || BROKERS_OF_SIDE.test(name))
+  // Files often keep the lines of a former flow, which Kafka ignores.
+  const stray = ignored.find((name) => name.includes('->'))
+  if (stray !== undefined && targets.length === 0 && !flows.some(({ isEnabled }) => isEnabled))
+    throw new ConfigError(
+      `${stray} does not begin with a flow between two known clusters: clusters has ${aliases.join(', ')}`,
+    )
+  if (flows.length === 0) throw new ConfigError('no flow would run: enable one with SOURCE->TARGET.enabled=true')
+  return { flows, ignored, differences: [...new Set(flows.flatMap((flow) => findDifferences(properties, flow)))] }
 }
 
-function checkAliases(properties: Properties, aliases: readonly string[], targets: readonly string[]): void {
+/** Running mirrors depend on these, so they keep their effect. */
+function findDifferences(
+  properties: Properties,
+  { source, target, isEnabled, worker, connectors }: FlowPlan,
+): string[] {
+  const flow = `${source}->${target}.`
+  const own = connectors[0]!
+  const storage = ['offset', 'config', 'status'].map((kind) => `${kind}.storage.topic`)
+  const brokers = Object.entries({ source, target }).flatMap(([side, alias]) => {
+    const name = `${side}.cluster.bootstrap.servers`
+    return name in own && own[name] !== (properties[`${alias}.bootstrap.servers`] ?? properties['bootstrap.servers'])
+      ? name
+      : []
+  })
+  const hasHeartbeats = flagOf(own, 'emit.heartbeats.enabled', flow) ?? true
+  return [
+    ...storage
+      .filter((name) => name in properties && properties[name] !== worker[name])
+      .map((name) => `${target}.${name}`),
+    ...brokers,
+    ...Object.keys(own).filter((name) => /^(topics|groups|config\.properties)\.blacklist$/.test(name)),
+    ...(isEnabled && !hasHeartbeats && !(`${flow}enabled` in properties) ? ['enabled'] : []),
+  ]
+}
+
+function checkAliases(aliases: readonly string[], targets: readonly string[]): void {
   if (aliases.length < 2)
     throw new ConfigError('clusters has to name two clusters or more, such as clusters=main,backup')
   const known = `clusters has ${aliases.join(', ')}`
@@ -69,11 +107,6 @@ function checkAliases(properties: Properties, aliases: readonly string[], target
     throw new ConfigError(`${invalid} is not a valid cluster alias, because it cannot be part of a topic name`)
   const unknown = targets.find((target) => !aliases.includes(target))
   if (unknown !== undefined) throw new ConfigError(`${unknown} is not a known cluster: ${known}`)
-  for (const name of Object.keys(properties).filter((one) => one.includes('->'))) {
-    const [source = '', rest = ''] = name.split('->')
-    if (!aliases.includes(source) || !aliases.some((target) => target !== source && rest.startsWith(`${target}.`)))
-      throw new ConfigError(`${name} does not begin with a flow between two known clusters: ${known}`)
-  }
 }
 
 function planFlow(properties: Properties, source: string, target: string): FlowPlan | undefined {
@@ -85,11 +118,11 @@ function planFlow(properties: Properties, source: string, target: string): FlowP
     // them.
     ...(isEnabled && plugin !== mirrorHeartbeatConnector && ofSide('source', clusterSettings(properties, source))),
     ...ofSide('target', clusterSettings(properties, target)),
+    'source.cluster.alias': source,
+    'target.cluster.alias': target,
     ...own,
     name: plugin.className.slice(plugin.className.lastIndexOf('.') + 1),
     'connector.class': plugin.className,
-    'source.cluster.alias': source,
-    'target.cluster.alias': target,
     enabled: String(isEnabled),
   })
   return {
@@ -124,7 +157,7 @@ function clusterSettings(properties: Properties, alias: string): Properties {
     ...withPrefix(properties, `${alias}.`),
   }
   if (!settings['bootstrap.servers']) throw new ConfigError(`${alias}.bootstrap.servers has to be set`)
-  return settings
+  return matching(settings, (name) => settings[name] !== '' || !UNSET_IF_EMPTY.test(name))
 }
 
 /**
@@ -145,7 +178,7 @@ function isClientSetting(name: string): boolean {
 }
 
 function isOfConnectors(name: string): boolean {
-  if (OF_ALL_WORKERS.test(name)) return false
+  if (OF_ALL_WORKERS.test(name) || BROKERS_OF_SIDE.test(name)) return false
   return NESTED_IN_CONNECTORS.test(name) || mirrorConnectors.some((plugin) => Object.hasOwn(settingsOf(plugin), name))
 }
 

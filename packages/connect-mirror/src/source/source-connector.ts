@@ -5,6 +5,7 @@ import { intervalMsOf, sourceConfig } from '../settings.ts'
 import { syncAcls } from './acl-sync.ts'
 import { syncConfigs } from './config-sync.ts'
 import { prepareRemoteTopics } from './remote-topics.ts'
+import { warnOfFalseCycles } from './replicated-topics.ts'
 import { ASSIGNED_PARTITIONS, ReplicationTask } from './replication-task.ts'
 
 const connector = mirrorConnector(sourceConfig, {
@@ -15,6 +16,7 @@ const connector = mirrorConnector(sourceConfig, {
     const { side, topic } = offsetSyncsPlace(flow)
     if (flow.config['emit.offset-syncs.enabled'])
       await flow.ensureInternalTopic(side, topic, 'offset-syncs.topic.replication.factor')
+    warnOfFalseCycles(flow)
     const partitions = await prepareRemoteTopics(flow, retrySoon)
     const names = partitions.map(({ topic, partition }) => `${topic}-${partition}`)
     return distribute(names, tasksMax).map((list) => ({ [ASSIGNED_PARTITIONS]: list }))

@@ -13,11 +13,22 @@ const SETTINGS = [
   'b.offset.flush.interval.ms=500',
 ]
 
+/** Settings that change the names of topics or the keys of offsets, by the name that the copy gets. */
+const NAMINGS = {
+  'a.orders': [],
+  'east.orders': ['source.cluster.alias=east', 'a->b.target.cluster.alias=west', 'name=own'],
+  orders: ['source.cluster.alias=', 'target.cluster.alias=', 'replication.policy.separator=', 'ssl.keystore.location='],
+}
+
 /**
  * Runs Ottla's MirrorMaker, then Apache Kafka's, then Ottla's again on the same topics. Each must resume from the
  * previous one's offsets.
  */
 export async function runMirrorHandover(kafkaVersion: string, say: (line: string) => void): Promise<void> {
+  for (const [copy, naming] of Object.entries(NAMINGS)) await handOver(kafkaVersion, copy, naming, say)
+}
+
+async function handOver(kafkaVersion: string, copy: string, naming: string[], say: (line: string) => void) {
   const programs = [ottlaMirror(), await kafkaMirror(kafkaVersion, LIGHT_JVM), ottlaMirror()]
   const launch = () => BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
   const brokers = [await launch(), await launch()] as const
@@ -32,7 +43,7 @@ export async function runMirrorHandover(kafkaVersion: string, say: (line: string
     for (const [turn, program] of programs.entries()) {
       const count = (turn + 1) * RECORDS_PER_TURN
       await writeTurn(a, turn)
-      const mirror = new MirrorProcess(program, brokers, SETTINGS)
+      const mirror = new MirrorProcess(program, brokers, [...SETTINGS, ...naming])
       try {
         await mirror.until('the translated offsets', async () => {
           const [done] = await b.admin.groups.committed('done')
@@ -42,8 +53,8 @@ export async function runMirrorHandover(kafkaVersion: string, say: (line: string
       } finally {
         await mirror.end('SIGTERM')
       }
-      deepStrictEqual(await contentOf(b, 'a.orders'), await contentOf(a, 'orders'))
-      say(`${program.name}: the copy has all ${count} records once, and the groups have their translated offsets`)
+      deepStrictEqual(await contentOf(b, copy), await contentOf(a, 'orders'))
+      say(`${program.name}: ${copy} has all ${count} records once, and the groups have their translated offsets`)
     }
   } finally {
     await Promise.all([a.close(), b.close()])
