@@ -9,6 +9,7 @@ import {
   uniqueTopicOf,
 } from '@ottla/connect'
 import { bytesOf, described, getOwn, isPlainObject } from '@ottla/connect/formats'
+import { findField, type Mapping } from './mapping.ts'
 import type { ElasticsearchSettings } from './settings.ts'
 
 const ID_BYTES_MAX = 512
@@ -64,7 +65,12 @@ export function ignoresKey({ topic }: SinkRecord, settings: ElasticsearchSetting
 }
 
 /** Returns undefined for an ignored tombstone. */
-export function planAction(record: SinkRecord, settings: ElasticsearchSettings, isStream = false): Action | undefined {
+export function planAction(
+  record: SinkRecord,
+  settings: ElasticsearchSettings,
+  isStream = false,
+  mapping?: Mapping,
+): Action | undefined {
   const { value, originalPartition, originalOffset } = record
   const onNull = settings['behavior.on.null.values']
   if (value === null && (onNull === 'IGNORE' || (onNull === 'DELETE' && record.key === null))) return undefined
@@ -87,20 +93,21 @@ export function planAction(record: SinkRecord, settings: ElasticsearchSettings, 
     throw new DataError(
       `the value is ${described(value)}; a document needs a struct or a map, as JsonConverter returns`,
     )
-  const json = isStream ? withTimestamp(record, value, settings) : jsonOf(value, record.valueSchema)
+  const own = jsonOf(value, record.valueSchema, mapping)
+  const json = isStream ? withTimestamp(own, record, value, settings) : own
   if (isStream || !isUpsert)
     return { record, operation: isStream ? 'create' : 'index', target, options, source: `${json}\n` }
   const source = `{"doc":${json},"doc_as_upsert":true}\n`
   return { record, operation: 'update', target, options: ',"retry_on_conflict":5', source }
 }
 
-/** Serializes the document for a data stream, which needs the field `@timestamp`. */
+/** Completes the document for a data stream, which needs the field `@timestamp`. */
 function withTimestamp(
+  json: string,
   record: SinkRecord,
   value: Readonly<Record<string, ConnectValue>>,
   settings: ElasticsearchSettings,
 ): string {
-  const json = jsonOf(value, record.valueSchema)
   if (Object.hasOwn(value, '@timestamp')) return json
   const fields = settings['data.stream.timestamp.field']
   const time =
@@ -133,9 +140,11 @@ function versionOf({ headers, originalOffset }: SinkRecord, settings: Elasticsea
  * Serializes a document. Unlike in JsonConverter, a date is in milliseconds, as the server expects, and a decimal is a
  * number.
  */
-function jsonOf(value: ConnectValue, schema: ConnectSchema | null | undefined): string {
+function jsonOf(value: ConnectValue, schema: ConnectSchema | null | undefined, mapping?: Mapping): string {
   if (typeof value === 'bigint' || value instanceof Decimal) return String(value)
-  if (value instanceof Date) return String(millisecondsOf(value))
+  // The server's default date format takes a number of four digits for a year, unless it has a fraction.
+  if (value instanceof Date)
+    return String(millisecondsOf(value)).replace(/^-?\d{4}$/, mapping?.type?.startsWith('date') ? '$&.0' : '$&')
   if (typeof value === 'number' || value instanceof TypedNumber) {
     const number = Number(value)
     if (!Number.isFinite(number)) throw new DataError(`a document cannot hold the number ${number}`)
@@ -144,13 +153,13 @@ function jsonOf(value: ConnectValue, schema: ConnectSchema | null | undefined): 
     return isFloat && Number.isInteger(number) ? number.toFixed(1) : String(number)
   }
   const inner = schema?.valueSchema
-  if (Array.isArray(value)) return `[${value.map((item) => jsonOf(item, inner))}]`
+  if (Array.isArray(value)) return `[${value.map((item) => jsonOf(item, inner, mapping))}]`
   if (value instanceof Map)
     return `[${[...value].map(([key, item]) => `{"key":${jsonOf(key, schema?.keySchema)},"value":${jsonOf(item, inner)}}`)}]`
   if (isPlainObject(value)) {
     const fields = schema?.fields ?? Object.keys(value).map((name) => ({ name, schema: inner }))
     const present = fields.filter(({ name }) => Object.hasOwn(value, name))
-    return `{${present.map((field) => `${JSON.stringify(field.name)}:${jsonOf(value[field.name], field.schema)}`)}}`
+    return `{${present.map((field) => `${JSON.stringify(field.name)}:${jsonOf(value[field.name], field.schema, findField(mapping, field.name))}`)}}`
   }
   return JSON.stringify(bytesOf(value)?.toString('base64') ?? value ?? null)
 }

@@ -14,7 +14,7 @@ import { checkPlaceholder } from '../records/check-placeholder.ts'
 import { type Action, formatAction, ignoresKey, indexOf, planAction, writesStreams } from './document.ts'
 import { findMissingMapping, findTruncatedField } from './mapping.ts'
 import { findMovedKeys } from './moved-keys.ts'
-import { type BulkItem, isRetriable, SearchClient } from './search-client.ts'
+import { type BulkItem, type Index, isRetriable, SearchClient } from './search-client.ts'
 import type { ElasticsearchSettings } from './settings.ts'
 
 const SCHEMAS_PER_TOPIC_MAX = 100
@@ -31,7 +31,7 @@ class ElasticsearchTask implements SinkTask {
   readonly #context: SinkContext
   readonly #client: SearchClient
   /** The index of each topic, with the latest schemas whose fields it has. */
-  readonly #indexes = new Map<string, { readonly isStream: boolean; readonly schemas: (ConnectSchema | null)[] }>()
+  readonly #indexes = new Map<string, Index & { readonly schemas: (ConnectSchema | null)[] }>()
   readonly #core: CopyCore
 
   constructor(settings: ElasticsearchSettings, context: SinkContext, client: SearchClient) {
@@ -48,8 +48,8 @@ class ElasticsearchTask implements SinkTask {
     let size = 0
     const add = (record: SinkRecord) => {
       if (this.needsKeyOrder) checkKey(this.#context, record)
-      const isStream = this.#indexes.get(record.topic)?.isStream
-      const action = planAction(record, this.#settings, isStream)
+      const { isStream, mapping } = this.#indexes.get(record.topic) ?? {}
+      const action = planAction(record, this.#settings, isStream, mapping)
       if (action === undefined) return
       if (!ignoresKey(record, this.#settings, isStream)) checkPlaceholder(this.#context, action.source)
       size = (actions.push(action) === 1 ? 0 : size) + Buffer.byteLength(formatAction(action))
@@ -83,7 +83,8 @@ class ElasticsearchTask implements SinkTask {
 
   async #prepareIndex(record: SinkRecord): Promise<void> {
     const [index, schema] = [indexOf(record.topic, this.#settings), this.#schemaOf(record)]
-    const { isStream, mapping } = await this.#client.ensureIndex(index, !writesStreams(this.#settings))
+    const found = await this.#client.ensureIndex(index, !writesStreams(this.#settings))
+    const mapping = found.isAlias ? undefined : found.mapping
     const truncated = findTruncatedField(schema, mapping)
     if (truncated !== undefined)
       throw new ConnectError(
@@ -93,7 +94,8 @@ class ElasticsearchTask implements SinkTask {
     const reason = missing && (await this.#client.addMapping(index, missing))
     if (reason) this.#context.logger.warn({ index, reason }, 'could not map new fields; the server infers their types')
     const known = this.#indexes.get(record.topic)?.schemas ?? []
-    this.#indexes.set(record.topic, { isStream, schemas: [schema, ...known].slice(0, SCHEMAS_PER_TOPIC_MAX) })
+    const current = missing ? await this.#client.ensureIndex(index, false) : found
+    this.#indexes.set(record.topic, { ...current, schemas: [schema, ...known].slice(0, SCHEMAS_PER_TOPIC_MAX) })
   }
 
   /**

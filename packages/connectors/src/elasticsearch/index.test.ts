@@ -283,6 +283,23 @@ describe.skipIf(serverUrl === '')('with a real server', { tags: 'databases' }, (
     await expect(put({ n: schemas.float64() })).rejects.toThrow('maps n as an integer')
   })
 
+  test.each([{}, { at: { type: 'date' } }, { at: { type: 'long' } }, { at: { type: 'date', format: 'epoch_millis' } }])(
+    'indexes the first seconds of a day as such, with the mapping %j',
+    async (properties) => {
+      const { topic, get } = newIndex()
+      await putTemplate(topic, { template: { mappings: { properties } } })
+      const times = [-5000, 0, 999, 1000, 5000, 9999, 10_000, 20_240_101]
+      const valueSchema = schemas.struct({ at: schemas.timestamp() })
+      await (await start(serverUrl)).put(
+        times.map((ms, offset) =>
+          sinkRecord(offset, { topic, key: `${ms}`, value: { at: new Date(ms) }, valueSchema }),
+        ),
+      )
+      await get('_refresh')
+      expect(await get('_search?sort=at')).toMatchObject({ hits: { hits: times.map((ms) => ({ sort: [ms] })) } })
+    },
+  )
+
   test('appends each record once to a new and to an existing data stream', async () => {
     const { topic, get } = newIndex()
     await putTemplate(topic, { data_stream: {} })

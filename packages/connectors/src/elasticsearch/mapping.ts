@@ -20,6 +20,10 @@ const fieldTypes = {
   bytes: 'binary',
 }
 
+export function findField(parent: Mapping | undefined, name: string): Mapping | undefined {
+  return parent?.properties?.[name] ?? name.split('.').reduce((outer, part) => outer?.properties?.[part], parent)
+}
+
 /** Returns a mapping for the fields of a schema for which an index has neither a type nor a rule, if there are any. */
 export function findMissingMapping(
   schema: ConnectSchema | null | undefined,
@@ -32,8 +36,7 @@ export function findMissingMapping(
   if (schema.type === 'struct') {
     const fields = schema.fields!
     const missing = (around.includes(fields) ? [] : fields).flatMap(({ name, schema: inner }) => {
-      const known = name.split('.').reduce((parent, part) => parent?.properties?.[part], existing)
-      const mapping = findMissingMapping(inner, known, [...around, fields])
+      const mapping = findMissingMapping(inner, findField(existing, name), [...around, fields])
       return mapping === undefined ? [] : [[name, mapping]]
     })
     return missing.length === 0 ? undefined : { properties: Object.fromEntries(missing) }

@@ -6,6 +6,13 @@ import { RetryingClient, type RetryingClientOptions } from '../http/retrying-cli
 import type { Mapping } from './mapping.ts'
 import type { ElasticsearchSettings } from './settings.ts'
 
+export type Index = {
+  readonly isStream: boolean
+  readonly isAlias?: boolean
+  /** For an alias or a data stream, it is that of the last index by name. */
+  readonly mapping?: Mapping | undefined
+}
+
 export interface BulkItem {
   readonly status: number
   readonly error?: { readonly type: string; readonly reason?: string }
@@ -53,10 +60,7 @@ export class SearchClient {
    * Creates an index, unless an index, alias or data stream of that name exists. It is created without a mapping, which
    * would override its templates. The returned mapping is undefined unless the name is that of one readable index.
    */
-  async ensureIndex(
-    index: string,
-    mayCreate = true,
-  ): Promise<{ readonly isStream: boolean; readonly mapping?: Mapping | undefined }> {
+  async ensureIndex(index: string, mayCreate = true): Promise<Index> {
     const path = encodeURIComponent(index)
     if ((await this.#send('HEAD', path, undefined, ({ status }) => status === 404)).status === 404) {
       // The server creates a data stream for its first document.
@@ -71,7 +75,8 @@ export class SearchClient {
     )
     return {
       isStream: Object.keys(found ?? {}).some((name) => name.startsWith('.ds-')),
-      mapping: found?.[index]?.mappings,
+      isAlias: found?.[index] === undefined,
+      mapping: found?.[Object.keys(found).sort().at(-1)!]?.mappings,
     }
   }
 
