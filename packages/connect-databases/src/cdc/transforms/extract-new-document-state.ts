@@ -6,6 +6,7 @@ import {
   type SettingsOf,
   schemas,
 } from '@ottla/connect'
+import type { Logger } from '@ottla/platform'
 import { z } from 'zod'
 import type { Bson, BsonDocument } from '../../mongodb/bson.ts'
 import { parseDocument, parseExtendedJson } from '../../mongodb/json-parser.ts'
@@ -16,6 +17,7 @@ import { type ConvertedField, DocumentConverter } from './document-struct.ts'
 import {
   type Addition,
   additionOf,
+  applicable,
   chooseDeleteHandling,
   schemaAt,
   unwrapSettings,
@@ -49,8 +51,8 @@ export const extractNewDocumentState = defineTransform({
     name: 'Debezium 3.6',
     settings: { 'sanitize.field.names': originalSetting.fixed('false', 'Use field.name.adjustment.mode.') },
   },
-  create: (given, _logger, onLoss) => {
-    const unwrapper = new DocumentUnwrapper(given)
+  create: (given, logger, onLoss) => {
+    const unwrapper = new DocumentUnwrapper(given, logger)
     return (record) => unwrapper.apply(record, onLoss)
   },
 })
@@ -62,12 +64,12 @@ class DocumentUnwrapper {
   readonly #fields: readonly Addition[]
   readonly #headers: readonly Addition[]
 
-  constructor(given: SettingsOf<typeof settings>) {
+  constructor(given: SettingsOf<typeof settings>, logger?: Logger) {
     this.#settings = given
     this.#handling = chooseDeleteHandling(given)
     this.#converter = new DocumentConverter(given['array.encoding'], given['field.name.adjustment.mode'])
-    this.#fields = given['add.fields'].map((entry) => additionOf(entry, given['add.fields.prefix']))
-    this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix']))
+    this.#fields = given['add.fields'].map((entry) => additionOf(entry, given['add.fields.prefix'], logger))
+    this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix'], logger))
   }
 
   apply<R extends ConnectRecord>(record: R, onLoss?: OnLoss): R | null {
@@ -146,7 +148,7 @@ function removesValues({ value: event }: ConnectRecord): boolean {
 }
 
 function readAdditions(additions: readonly Addition[], { value: event, valueSchema }: ConnectRecord): ConvertedField[] {
-  return additions.map(({ name, path }) => {
+  return applicable(additions, valueSchema).map(({ name, path }) => {
     const value = valueAt(event, ...path)
     const inferred = typeof value === 'number' || typeof value === 'bigint' ? schemas.int64 : schemas.string
     return { name, value, schema: valueSchema === null ? inferred({ optional: true }) : schemaAt(valueSchema, path) }

@@ -1,5 +1,6 @@
 import { type ConnectRecord, type ConnectValue, schemas, sourceRecord } from '@ottla/connect'
 import { expect, it } from 'vitest'
+import { testContext } from '../../testing/fixtures.ts'
 import { envelopeSchema } from '../events/envelope.ts'
 import { sourceSchema } from '../postgres/source-info.ts'
 import { extractNewRecordState } from './extract-new-record-state.ts'
@@ -73,5 +74,20 @@ it('drops truncate events, passes other records through, and reports an unknown 
   const other = sourceRecord({ topic: 'heartbeats', value: { ts_ms: 1 } })
   expect(extractNewRecordState.create({}).apply(event('t', null, null))).toBeNull()
   expect(extractNewRecordState.create({}).apply(other)).toBe(other)
-  expect(() => extractNewRecordState.create({ 'add.fields': 'tabel' }).apply(created)).toThrow('no field source.tabel')
+  const { logger, warnings } = testContext()
+  const transform = extractNewRecordState.create({ 'add.fields': 'tabel' }, logger)
+  for (const _record of [1, 2]) transform.apply(created)
+  expect(warnings).toMatchObject([{ entry: 'tabel' }])
+  expect(() => extractNewRecordState.create({ 'add.fields': 'sorce.table' }).apply(created)).toThrow(
+    'no field sorce.table',
+  )
 })
+
+it.each(['__deleted', 'source.file', 'transaction.other', 'after.other'])(
+  'leaves out %s, as Debezium 2.7.4 does',
+  (name) => {
+    const settings = { 'delete.handling.mode': 'rewrite', 'add.fields': `${name},op`, 'add.headers': `${name},op` }
+    const { value, headers } = extractNewRecordState.create(settings).apply(created)!
+    expect([value, headers.map(({ key }) => key)]).toEqual([{ ...values, __deleted: 'false', __op: 'c' }, ['__op']])
+  },
+)

@@ -9,6 +9,7 @@ import {
   type SourceRecord,
   schemas,
 } from '@ottla/connect'
+import { type Logger, once } from '@ottla/platform'
 import { z } from 'zod'
 import { choice, list } from '../../sql/settings.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
@@ -52,6 +53,7 @@ type Settings = SettingsOf<typeof settings>
 
 /** An event field to add to the result: its new name and its path in the event. */
 export interface Addition {
+  readonly onAbsent: () => void
   readonly name: string
   readonly path: readonly string[]
 }
@@ -69,8 +71,8 @@ export const extractNewRecordState = defineTransform({
   version: DEBEZIUM_VERSION,
   settings,
   original: { name: 'Debezium 2.7 to 3.3', settings: formerNames },
-  create: (given, _logger, onLoss) => {
-    const unwrapper = new Unwrapper(given)
+  create: (given, logger, onLoss) => {
+    const unwrapper = new Unwrapper(given, logger)
     return (record) => unwrapper.apply(record, onLoss)
   },
 })
@@ -81,8 +83,11 @@ export const unwrapFromEnvelope = defineTransform({
   version: DEBEZIUM_VERSION,
   settings,
   original: { name: 'Debezium 0.9', settings: formerNames },
-  create: (given, _logger, onLoss) => {
-    const unwrapper = new Unwrapper({ ...given, 'delete.handling.mode': given['delete.handling.mode'] || 'drop' })
+  create: (given, logger, onLoss) => {
+    const unwrapper = new Unwrapper(
+      { ...given, 'delete.handling.mode': given['delete.handling.mode'] || 'drop' },
+      logger,
+    )
     return (record) => unwrapper.apply(record, onLoss)
   },
 })
@@ -101,13 +106,13 @@ class Unwrapper {
   /** The headers that were added to the previous record, if it was a delete. In Debezium, its tombstone shares them. */
   #deleteHeaders: readonly ConnectHeader[] = []
 
-  constructor(given: Settings) {
+  constructor(given: Settings, logger?: Logger) {
     const { deletes, keepsTombstones } = chooseDeleteHandling(given)
     this.#settings = given
     this.#deletes = deletes
     this.#keepsTombstones = keepsTombstones
-    this.#fields = given['add.fields'].map((entry) => additionOf(entry, given['add.fields.prefix']))
-    this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix']))
+    this.#fields = given['add.fields'].map((entry) => additionOf(entry, given['add.fields.prefix'], logger))
+    this.#headers = given['add.headers'].map((entry) => additionOf(entry, given['add.headers.prefix'], logger))
   }
 
   apply<R extends ConnectRecord>(record: R, onLoss?: OnLoss): R | null {
@@ -229,21 +234,28 @@ function hasDebeziumFormat(record: ConnectRecord): boolean {
 }
 
 /** Parses an entry of `add.fields` or `add.headers`, such as `op`, `lsn`, `source.ts_ms` or `source.ts_ms:changed`. */
-export function additionOf(entry: string, prefix: string): Addition {
+export function additionOf(entry: string, prefix: string, logger?: Logger): Addition {
+  const onAbsent = once(() => logger?.warn({ entry }, 'left out an added field or header that the change event lacks'))
   const [field = '', name = field.replace('.', '_')] = entry.split(':').map((part) => part.trim())
   if (field.includes('.') || /^(op|ts_[mun]s|updateDescription)$/.test(field))
-    return { name: prefix + name, path: field.split('.') }
+    return { name: prefix + name, path: field.split('.'), onAbsent }
   return {
     name: prefix + name,
     path: [/^(id|total_order|data_collection_order)$/.test(field) ? 'transaction' : 'source', field],
+    onAbsent,
   }
 }
 
-/** Leaves out the additions that name a column which this table does not have. Any other unknown field is an error. */
-function applicable(additions: readonly Addition[], envelope: ConnectSchema | null): Addition[] {
-  const isAbsent = ([part, column]: readonly string[]) =>
-    (part === 'before' || part === 'after') && fieldSchemaOf(fieldSchemaOf(envelope, part), column!) === undefined
-  return additions.filter(({ path }) => envelope === null || !isAbsent(path))
+/** As in Debezium, leaves out a field that its part of the event lacks. An unknown part is an error. */
+export function applicable(additions: readonly Addition[], envelope: ConnectSchema | null): Addition[] {
+  const isAbsent = ([part = '', field]: readonly string[]) =>
+    /^(before|after|source|transaction)$/.test(part) &&
+    fieldSchemaOf(fieldSchemaOf(envelope, part), field!) === undefined
+  return additions.filter(({ path, onAbsent }) => {
+    if (envelope === null || !isAbsent(path)) return true
+    onAbsent()
+    return false
+  })
 }
 
 /** Returns the schema of an event's field, made optional and without its default. */
