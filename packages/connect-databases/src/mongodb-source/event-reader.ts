@@ -44,7 +44,7 @@ export class EventReader {
   }
 
   /** Unlike `resumeAfter`, `startAfter` also continues after the watched collection was dropped. */
-  openStream(token: string): BatchCursor {
+  openStream(token: string, splitsEvents: boolean): BatchCursor {
     const settings = this.#settings
     const after = settings['publish.full.document.only'] ? 'updateLookup' : settings['change.stream.full.document']
     const before = settings['change.stream.full.document.before.change']
@@ -58,24 +58,51 @@ export class EventReader {
     const db = this.client.db(settings.database || 'admin')
     const target = settings.collection === '' ? db : db.collection(settings.collection)
     const options = { ...this.#options, maxAwaitTimeMS: WAIT_MS }
-    return new BatchCursor(target.aggregate<Buffer>([{ $changeStream }, ...this.#stages(settings.pipeline)], options))
+    const stages = [
+      { $changeStream },
+      ...this.#stages(settings.pipeline),
+      ...(splitsEvents ? [{ $changeStreamSplitLargeEvent: {} }] : []),
+    ]
+    return new BatchCursor(target.aggregate<Buffer>(stages, options))
   }
 
   /** Lists the collections to copy, each as database.collection. */
   async listCollections(): Promise<string[]> {
     const { database, collection, 'startup.mode.copy.existing.namespace.regex': regex } = this.#settings
+    const all = collection ? [`${database}.${collection}`] : (await this.#list()).map(({ name }) => name)
+    const pattern = new JavaPattern(`.*(?:${regex}).*`)
+    return all.filter((name) => pattern.matches(name)).sort()
+  }
+
+  /** Lists the time series in the connector's scope. They have no change events. */
+  async listTimeSeries(): Promise<string[]> {
+    return (await this.#list()).flatMap(({ name, type }) => (type === 'timeseries' ? name : []))
+  }
+
+  /** Whether the server can split large events, and the user's pipeline does not do so already. */
+  async canSplitEvents(): Promise<boolean> {
+    const [major, , patch] = (await this.client.db('admin').command({ buildInfo: 1 })).versionArray
+    return (
+      (major > 6 || (major === 6 && patch >= 9)) && !this.#settings.pipeline.includes('$changeStreamSplitLargeEvent')
+    )
+  }
+
+  async #list(): Promise<{ name: string; type: string | undefined }[]> {
+    const { database, collection } = this.#settings
     const databases = database
       ? [database]
       : (await this.client.db().admin().listDatabases({ nameOnly: true })).databases
           .map(({ name }) => name)
           .filter((name) => !['admin', 'config', 'local'].includes(name))
-    const all = collection ? [`${database}.${collection}`] : []
-    for (const one of collection ? [] : databases) {
-      const listed = this.client.db(one).listCollections({}, { nameOnly: true, authorizedCollections: true })
-      for await (const { name } of listed) if (!name.startsWith('system.')) all.push(`${one}.${name}`)
+    const all = []
+    for (const one of databases) {
+      const listed = this.client
+        .db(one)
+        .listCollections(collection ? { name: collection } : {}, { nameOnly: true, authorizedCollections: true })
+      for await (const { name, type } of listed)
+        if (!name.startsWith('system.')) all.push({ name: `${one}.${name}`, type })
     }
-    const pattern = new JavaPattern(`.*(?:${regex}).*`)
-    return all.filter((name) => pattern.matches(name)).sort()
+    return all
   }
 
   /** It reads from the primary, which has every change from before the stream's start. */

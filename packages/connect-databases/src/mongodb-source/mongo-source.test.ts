@@ -1,5 +1,6 @@
 import { type SourcePosition, type SourceRecord, type SourceTask, sourceContext, sourceRecord } from '@ottla/connect'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { testWorker } from '../testing/fixtures.ts'
 import { findMongodb, type MongodbServer, startMongodb } from '../testing/mongodb-server.ts'
 import { mongodbSource } from './mongo-source.ts'
 
@@ -20,15 +21,21 @@ describe.skipIf(findMongodb() === undefined)('with MongoDB', { tags: 'slow' }, (
 
   function prepare(settings: Record<string, string>) {
     const database = `d${++databaseCount}`
-    const properties = { 'connection.uri': server.url, database, collection: 'c', ...settings }
     const partition = { ns: `mongodb://127.0.0.1:${server.port}/${database}.c` }
-    const start = async (offset: SourcePosition | null = null) => {
+    const worker = testWorker()
+    const start = async (offset: SourcePosition | null = null, more = {}) => {
+      const properties = { 'connection.uri': server.url, database, collection: 'c', ...settings, ...more }
       const offsetOf = async (asked: SourcePosition) => (asked.ns === partition.ns ? offset : null)
-      const task = await mongodbSource.startTask(properties, sourceContext({ properties, offsetOf }))
+      const task = await mongodbSource.startTask(properties, sourceContext({ ...worker, properties, offsetOf }))
       onTestFinished(() => task.stop?.())
       return task
     }
-    return { database, start, collection: server.client.db(database).collection<{ _id: number; n?: unknown }>('c') }
+    return {
+      worker,
+      database,
+      start,
+      collection: server.client.db(database).collection<{ _id: number; n?: unknown }>('c'),
+    }
   }
 
   it('copies documents, and after a crash during the copy still reports their deletes', async () => {
@@ -65,6 +72,53 @@ describe.skipIf(findMongodb() === undefined)('with MongoDB', { tags: 'slow' }, (
       '{"_id": 2, "n": "2023-11-14T22:13:20.12Z"}',
       null,
     ])
+  })
+
+  it.each([
+    ['float', 0.1, 0],
+    ['float', Number.NaN, 0],
+    ['float', 16_777_217, 1],
+    ['float', 1e300, 1],
+    ['double', 2n ** 53n, 0],
+    ['double', 2n ** 53n + 1n, 1],
+  ])('reports whether a %s changes %s', async (type, n, count) => {
+    const { start, collection, worker } = prepare({
+      'startup.mode': 'copy_existing',
+      'publish.full.document.only': 'true',
+      'output.format.value': 'schema',
+      'output.schema.value': JSON.stringify({ type: 'record', name: 'V', fields: [{ name: 'n', type }] }),
+    })
+    await collection.insertOne({ _id: 1, n })
+    await take(await start(), 1)
+    expect(worker.certainGaps).toEqual(Array(count).fill(expect.stringContaining('field n, a number was rounded')))
+  })
+
+  it('delivers an event above 16 MB whole, and stores no offset within it', { timeout: 60_000 }, async () => {
+    const settings = { 'change.stream.full.document': 'updateLookup' }
+    const { start, collection } = prepare(settings)
+    await collection.insertOne({ _id: 1 })
+    const task = await start()
+    await task.poll()
+    const n = 'x'.repeat(9_000_000)
+    await collection.updateOne({ _id: 1 }, { $set: { n } })
+    await collection.insertOne({ _id: 2 })
+    let before: SourcePosition | null = null
+    do before = task.currentOffsets!()[0]?.offset ?? before
+    while ((await task.poll()).length === 0)
+    const [large] = await take(await start(before), 1)
+    const { fullDocument, updateDescription, splitEvent } = JSON.parse(String(large!.value))
+    expect([fullDocument.n === n, updateDescription.updatedFields.n === n, splitEvent]).toEqual([true, true, undefined])
+    expect(await take(await start(large!.sourceOffset), 1)).toMatchObject([{ key: '{"_id": 2}' }])
+    const tolerant = await start(before, { 'output.format.value': 'bson', 'errors.tolerance': 'all' })
+    expect((await take(tolerant, 1)).map(({ key }) => key)).toEqual(['{"_id": 2}'])
+  })
+
+  it('reports a time series in its database, and fails if that is its collection', async () => {
+    const { database, start, worker } = prepare({ collection: '' })
+    await server.client.db(database).createCollection('c', { timeseries: { timeField: 'at' } })
+    await (await start()).poll()
+    expect(worker.gaps).toEqual([expect.stringContaining(`${database}.c is a time series`)])
+    await expect((await prepare({ database }).start()).poll()).rejects.toThrow(/not a collection|timeseries/)
   })
 
   it('fails at a document that does not fit the schema, or sends it to the dead letter queue', async () => {

@@ -1,15 +1,16 @@
 /** Turns a document into a record's key or value. */
+
 import {
   type ConnectSchema,
   type ConnectValue,
   DataError,
   Decimal,
   dateOf,
-  int64,
   type SchemaAndValue,
   schemas,
 } from '@ottla/connect'
-import { logicalTypeOf, planConversion, scalarTypes } from '@ottla/connect/formats'
+import { logicalTypeOf, lossIn, planConversion, scalarTypes } from '@ottla/connect/formats'
+import type { OnLoss } from '../cdc/transforms/change-record.ts'
 import { SchemaCache } from '../cdc/transforms/schema-cache.ts'
 import { type Bson, type BsonDocument, isTagged } from '../mongodb/bson.ts'
 import { type Driver, toDriverDocument } from '../mongodb/driver.ts'
@@ -26,8 +27,17 @@ const toInteger = {
   int32: planConversion(scalarTypes.number, scalarTypes.int32),
   int64: planConversion(scalarTypes.number, scalarTypes.int64),
 }
+const toFloat = {
+  float32: planConversion(scalarTypes.number, scalarTypes.float32),
+  float64: planConversion(scalarTypes.number, scalarTypes.float64),
+}
 
-export function outputFormat(part: 'key' | 'value', settings: MongoSourceSettings, driver: Driver): OutputFormat {
+export function outputFormat(
+  part: 'key' | 'value',
+  settings: MongoSourceSettings,
+  driver: Driver,
+  onLoss: OnLoss,
+): OutputFormat {
   const formatter = settings['output.json.formatter']
   const mode = formatter.endsWith('SimplifiedJson')
     ? 'simplified'
@@ -35,12 +45,20 @@ export function outputFormat(part: 'key' | 'value', settings: MongoSourceSetting
       ? 'canonical'
       : 'strict'
   const json = new JsonStyle(mode, ', ')
-  const toBytes = (document: BsonDocument) => driver.BSON.serialize(toDriverDocument(driver, document))
+  const toBytes = (document: BsonDocument) => {
+    try {
+      return driver.BSON.serialize(toDriverDocument(driver, document))
+    } catch (cause) {
+      throw cause instanceof RangeError
+        ? new DataError('the event is too large for BSON; use the format json', { cause })
+        : cause
+    }
+  }
   const format = settings[`output.format.${part}`]
   if (format === 'json') return (document) => ({ schema: STRING, value: json.write(document) })
   if (format === 'bson') return (document) => ({ schema: BYTES, value: toBytes(document) })
   const setting = `output.schema.${part}` as const
-  const converter = new StructConverter(json, toBytes, setting)
+  const converter = new StructConverter(json, toBytes, setting, onLoss)
   if (part === 'value' && settings['output.schema.infer.value']) {
     const cache = new SchemaCache()
     return (document) => {
@@ -57,8 +75,10 @@ class StructConverter {
   readonly #json: JsonStyle
   readonly #toBytes: (document: BsonDocument) => Uint8Array
   readonly #setting: string
+  readonly #onLoss: OnLoss
 
-  constructor(json: JsonStyle, toBytes: (document: BsonDocument) => Uint8Array, setting: string) {
+  constructor(json: JsonStyle, toBytes: (document: BsonDocument) => Uint8Array, setting: string, onLoss: OnLoss) {
+    this.#onLoss = onLoss
     this.#json = json
     this.#toBytes = toBytes
     this.#setting = setting
@@ -103,7 +123,7 @@ class StructConverter {
         )
       }
       default:
-        return convertNumber(value, schema)
+        return convertNumber(value, schema, path, this.#onLoss)
     }
   }
 }
@@ -117,13 +137,13 @@ function lookUp(document: BsonDocument, name: string): Bson | undefined {
 }
 
 /** Returns undefined for a number that an integer type cannot hold, which the Java connector would cut. */
-function convertNumber(value: Bson, schema: ConnectSchema): ConnectValue | undefined {
+function convertNumber(value: Bson, schema: ConnectSchema, path: string, onLoss: OnLoss): ConnectValue | undefined {
   const isNumeric = isTagged(value) && (value.type === 'double' || value.type === 'date')
   const number = isNumeric ? value.value : isTagged(value) && value.type === 'timestamp' ? value.seconds * 1000 : value
   if (typeof number !== 'number' && typeof number !== 'bigint') return undefined
-  if (logicalTypeOf(schema) === 'timestamp') return dateOf(BigInt(number))
-  if (schema.type === 'int32') return toInteger.int32.exact(number)
-  if (schema.type !== 'int64') return schema.type === 'float32' ? Math.fround(Number(number)) : Number(number)
-  const exact = toInteger.int64.exact(number)
-  return exact === undefined ? undefined : int64(BigInt(exact))
+  const { type } = schema
+  if (type === 'float32' || type === 'float64')
+    return toFloat[type].convert(number, (code) => onLoss(lossIn(path, code, `a number was rounded to a ${type}`)))
+  const exact = toInteger[type === 'int64' ? type : 'int32'].exact(number)
+  return exact !== undefined && logicalTypeOf(schema) === 'timestamp' ? dateOf(BigInt(exact)) : exact
 }

@@ -8,11 +8,12 @@ import {
   type SourceTask,
   schemas,
 } from '@ottla/connect'
+import { type Gap, gapKinds } from '@ottla/platform/gaps'
 import type { BatchCursor } from '../cdc/mongodb/batch-cursor.ts'
 import { type Bson, type BsonDocument, documentAt, readBson } from '../mongodb/bson.ts'
 import { classifyError, type Driver, isPositionLost } from '../mongodb/driver.ts'
 import { updateJson } from '../mongodb/json-writer.ts'
-import { withRetrySettings } from '../sql/sql-error.ts'
+import { SplitEvents } from '../mongodb/split-events.ts'
 import { EventReader } from './event-reader.ts'
 import { type OutputFormat, outputFormat } from './output-formats.ts'
 import type { MongoSourceSettings } from './source-settings.ts'
@@ -21,6 +22,7 @@ import { topicNamer } from './topic-names.ts'
 /** The offset of MongoDB's connector. `_id` is a resume token as JSON, and `copy` marks an unfinished copy. */
 type Offset = { readonly _id: string; readonly copy?: 'true' }
 
+const CHECK_EVERY_MS = 60_000
 const RETRY_MS = 1_000
 const STRING = schemas.string()
 const NOTHING = { schema: null, value: null }
@@ -42,6 +44,10 @@ export class MongoSourceTask implements SourceTask {
   /** The collections that are not completely copied. The cursor reads the first. */
   #uncopied: string[] | undefined
   #heartbeatMs = -Infinity
+  #checkAtMs = -Infinity
+  #canSplit: boolean | undefined
+  #split: SplitEvents | undefined
+  readonly #losses: Gap[] = []
 
   constructor(driver: Driver, settings: MongoSourceSettings, context: SourceContext) {
     const tolerance = settings['mongo.errors.tolerance'] || context.properties['errors.tolerance']
@@ -49,8 +55,8 @@ export class MongoSourceTask implements SourceTask {
     this.#settings = settings
     this.#context = context
     this.#partition = { ns: settings['offset.partition.name'] || partitionNameOf(settings) }
-    this.#key = outputFormat('key', settings, driver)
-    this.#value = outputFormat('value', settings, driver)
+    this.#key = outputFormat('key', settings, driver, (loss) => this.#losses.push(loss))
+    this.#value = outputFormat('value', settings, driver, (loss) => this.#losses.push(loss))
     this.#topicOf = topicNamer(settings)
     this.#isTolerant = tolerance?.trim().toLowerCase() === 'all'
     this.#reader = new EventReader(driver, settings)
@@ -59,12 +65,22 @@ export class MongoSourceTask implements SourceTask {
   async poll(): Promise<SourceRecordInput[]> {
     try {
       this.#offset ??= await this.#findStart()
+      await this.#reportTimeSeries()
       return await (this.#offset.copy ? this.#copy(this.#offset) : this.#stream(this.#offset))
     } catch (cause) {
       await this.#cursor?.close()
       this.#cursor = undefined
       if (this.#context.signal.aborted) return []
       const error = classifyError(this.#driver, cause)
+      // A server that only imitates MongoDB may lack the stage, whatever version it reports.
+      if (
+        this.#split &&
+        /(unrecognized|not supported|unsupported)/i.test(String(error)) &&
+        /SplitLargeEvent/.test(String(error))
+      ) {
+        this.#canSplit = false
+        return []
+      }
       if (isPositionLost(error)) return this.#skipLostChanges(error)
       throw withRetrySettings(error, { retryDelayMs: RETRY_MS })
     }
@@ -93,6 +109,22 @@ export class MongoSourceTask implements SourceTask {
     return offset
   }
 
+  async #reportTimeSeries(): Promise<void> {
+    const nowMs = this.#context.platform.clock.monotonicMs()
+    if (nowMs < this.#checkAtMs) return
+    // A pipeline may leave the collection out on purpose.
+    const code = this.#settings.collection ? 'CHANGES_NOT_LOGGED' : 'CHANGES_MAYBE_MISSED'
+    const remedy = 'Write the data to an ordinary collection too, or acknowledge the gap if its changes are not needed'
+    for (const subject of await this.#reader.listTimeSeries())
+      this.#context.reportGap?.({
+        code,
+        subject,
+        detail: `${subject} is a time series, which has no change events`,
+        remedy,
+      })
+    this.#checkAtMs = nowMs + CHECK_EVERY_MS
+  }
+
   async #copy(offset: Offset): Promise<SourceRecordInput[]> {
     this.#uncopied ??= await this.#reader.listCollections()
     const [namespace] = this.#uncopied
@@ -117,17 +149,22 @@ export class MongoSourceTask implements SourceTask {
   }
 
   async #stream(start: Offset): Promise<SourceRecordInput[]> {
-    this.#cursor ??= this.#reader.openStream(start._id)
+    if (this.#cursor === undefined) {
+      this.#canSplit ??= await this.#reader.canSplitEvents()
+      this.#split = this.#canSplit ? new SplitEvents() : undefined
+      this.#cursor = this.#reader.openStream(start._id, this.#canSplit)
+    }
     const { documents, resumeToken, isLast } = await this.#cursor.read()
     const records: SourceRecordInput[] = []
     let offset = start
     for (const bytes of documents) {
-      const event = readBson(bytes)
+      const event = this.#split === undefined ? readBson(bytes) : this.#split.add(readBson(bytes))
+      if (event === undefined) continue
       offset = { _id: updateJson.write(event.get('_id') ?? null) }
       const record = this.#toRecord(event, offset)
       if (record !== undefined) records.push(record)
     }
-    const token = resumeToken && this.#reader.formatToken(resumeToken)
+    const token = this.#split?.isIncomplete ? undefined : resumeToken && this.#reader.formatToken(resumeToken)
     this.#offset = token === undefined || token === offset._id ? offset : { _id: token }
     if (isLast) this.#cursor = undefined
     return records.length === 0 && this.#offset !== start ? this.#heartbeat(this.#offset) : records
@@ -146,12 +183,18 @@ export class MongoSourceTask implements SourceTask {
     if (value === undefined && !isTombstone) return undefined
     const key = this.#keyOf(event)
     try {
-      return this.#record(
+      this.#losses.length = 0
+      const record = this.#record(
         this.#topicOf(database, collection),
         offset,
         this.#key(key),
         value ? this.#value(value) : NOTHING,
       )
+      for (const loss of this.#losses) {
+        const at = gapKinds[loss.code].unit === 'record' ? updateJson.write(event.get('_id') ?? null) : undefined
+        this.#context.reportGap?.({ ...loss, at })
+      }
+      return record
     } catch (cause) {
       const error = classifyError(this.#driver, cause)
       if (!(error instanceof DataError && this.#isTolerant)) throw error

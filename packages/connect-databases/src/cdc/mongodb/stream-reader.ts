@@ -3,6 +3,7 @@ import { pushAll } from '@ottla/platform'
 import { type BsonDocument, documentAt, isTagged, readBson } from '../../mongodb/bson.ts'
 import { toDriverDocument } from '../../mongodb/driver.ts'
 import { documentJson, keyJson } from '../../mongodb/json-writer.ts'
+import { SplitEvents } from '../../mongodb/split-events.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
 import type { SignalChannels } from '../signals/signal-channels.ts'
 import { SignalHandler } from '../signals/signal-handler.ts'
@@ -27,7 +28,7 @@ export class StreamReader {
   #position: SourcePosition
   #transactionId: string | undefined
   /** The parts so far of a change that the server has split. */
-  #fragments: BsonDocument | undefined
+  readonly #split = new SplitEvents()
   /** Waits for the next `read`, so that the changes before it are written first. */
   #failure: ConnectError | undefined
 
@@ -54,7 +55,7 @@ export class StreamReader {
     const { documents, resumeToken, isLast } = await this.#cursor.read()
     const events: ChangeEvent[] = []
     for (const bytes of documents) {
-      const entry = this.#assemble(readBson(bytes))
+      const entry = this.#split.add(readBson(bytes))
       if (entry === undefined) continue
       const op = OPERATIONS.get(entry.get('operationType'))
       const collection = entry.has('ns') ? builder.collectionOf(namespaceOf(entry, 'ns')) : null
@@ -78,7 +79,7 @@ export class StreamReader {
       for (let index = start; index < events.length; index++)
         events[index]!.sourceOffset = index + 1 < events.length ? previous : this.offset
     }
-    const token = resumeToken && this.#fragments === undefined ? encodeToken(this.#deployment, resumeToken) : undefined
+    const token = resumeToken && !this.#split.isIncomplete ? encodeToken(this.#deployment, resumeToken) : undefined
     if (token !== undefined && token !== this.#position.resume_token)
       this.#position = { sec: -1, ord: -1, resume_token: token }
     if (isLast) this.#cursor = undefined
@@ -93,14 +94,6 @@ export class StreamReader {
     // The token is normally the first field, whose value starts at byte 9.
     if (entry.keys().next().value === '_id') return bytes.toString('base64', 9, 9 + bytes.readInt32LE(9))
     return encodeToken(this.#deployment, toDriverDocument(this.#deployment.driver, documentAt(entry, '_id')!))
-  }
-
-  #assemble(entry: BsonDocument): BsonDocument | undefined {
-    const split = documentAt(entry, 'splitEvent')
-    if (split === undefined) return entry
-    const whole = new Map([...(this.#fragments ?? []), ...entry])
-    this.#fragments = split.get('fragment') === split.get('of') ? undefined : whole
-    return this.#fragments === undefined ? whole : undefined
   }
 
   #checkSkipped(entry: BsonDocument): ConnectError | undefined {
