@@ -14,6 +14,7 @@ import { type Bson, type BsonDocument, documentAt, readBson } from '../mongodb/b
 import { classifyError, type Driver, isPositionLost } from '../mongodb/driver.ts'
 import { updateJson } from '../mongodb/json-writer.ts'
 import { SplitEvents } from '../mongodb/split-events.ts'
+import { withRetrySettings } from '../sql/sql-error.ts'
 import { EventReader } from './event-reader.ts'
 import { type OutputFormat, outputFormat } from './output-formats.ts'
 import type { MongoSourceSettings } from './source-settings.ts'

@@ -9,7 +9,7 @@ import {
   type SourceRecord,
   schemas,
 } from '@ottla/connect'
-import { type Logger, once } from '@ottla/platform'
+import type { Logger } from '@ottla/platform'
 import { z } from 'zod'
 import { choice, list } from '../../sql/settings.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
@@ -235,7 +235,11 @@ function hasDebeziumFormat(record: ConnectRecord): boolean {
 
 /** Parses an entry of `add.fields` or `add.headers`, such as `op`, `lsn`, `source.ts_ms` or `source.ts_ms:changed`. */
 export function additionOf(entry: string, prefix: string, logger?: Logger): Addition {
-  const onAbsent = once(() => logger?.warn({ entry }, 'left out an added field or header that the change event lacks'))
+  let hasWarned = false
+  const onAbsent = () => {
+    if (!hasWarned) logger?.warn({ entry }, 'left out an added field or header that the change event lacks')
+    hasWarned = true
+  }
   const [field = '', name = field.replace('.', '_')] = entry.split(':').map((part) => part.trim())
   if (field.includes('.') || /^(op|ts_[mun]s|updateDescription)$/.test(field))
     return { name: prefix + name, path: field.split('.'), onAbsent }
