@@ -35,8 +35,10 @@ catalog:
   "@types/node-forge": 1.3.14
   "@types/pg": 8.23.1
   "@types/ws": 8.18.2
+  "@valibot/to-json-schema": 1.8.1
   ajv: 8.21.0
   ajv-formats: 3.0.1
+  arktype: 3.0.7
   avsc: 5.7.9
   aws-msk-iam-sasl-signer-js: 1.0.3
   axe-core: 4.14.1
@@ -87,6 +89,7 @@ catalog:
   turbo: 2.11.14
   typescript: 7.1.2
   uplot: 1.6.32
+  valibot: 1.6.0
   vitest: 4.1.12
   wabt: 1.0.39
   ws: 8.23.4

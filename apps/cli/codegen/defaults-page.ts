@@ -1,4 +1,11 @@
 import {
+  clientDefaults,
+  consumerDefaults,
+  jsonDefaults,
+  producerDefaults,
+  runDefaults,
+} from '@ottla/client/internal/defaults'
+import {
   clientDefaults as connectClients,
   exactDefaults,
   kindDefaults,
@@ -6,6 +13,7 @@ import {
   taskDefaults,
 } from '@ottla/connect/internal/defaults'
 import type { DefaultsTables } from '@ottla/platform/internal/defaults'
+import { serdeDefaults } from '@ottla/serdes/internal/defaults'
 import { sqlDefaults } from '@ottla/sql/internal/defaults'
 import { streamsDefaults } from '@ottla/streams/internal/defaults'
 import { builtInPlugins } from 'ottla-connect/built-in-plugins'
@@ -16,6 +24,13 @@ const connectors = builtInPlugins.flatMap((plugin) =>
 )
 
 const sections: Record<string, Record<string, DefaultsTables>> = {
+  Client: {
+    '`connect`': clientDefaults,
+    Producers: producerDefaults,
+    Consumers: consumerDefaults,
+    '`onFailure` of `run`': runDefaults,
+  },
+  Serdes: { '`json`': jsonDefaults, '`avro`, `protobuf` and `jsonSchema`': serdeDefaults },
   Connect: {
     'Every connector': taskDefaults,
     Sources: kindDefaults.source,

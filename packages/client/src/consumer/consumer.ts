@@ -157,6 +157,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    */
   run(
     options: RunOptions<RetriedRecord<R>, BatchOf<R>> & {
+      readonly producer?: undefined
       readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
     },
   ): Promise<void>

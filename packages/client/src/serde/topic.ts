@@ -9,7 +9,7 @@ import type { ValidatedSerde } from './validation/standard-schema.ts'
  * types the `topic` of consumed records. No member uses it, so that topics with different names stay interchangeable.
  * `_Input` likewise types the values of `send`, if a validator has defaults or transforms.
  */
-export interface Topic<K = Uint8Array, V = Uint8Array, _Name extends string = string, _Input = V> {
+export interface Topic<K = Uint8Array, V = Uint8Array, _Name extends string = string, _Input = never> {
   readonly name: string
   readonly key: Serde<K>
   readonly value: Serde<V>

@@ -17,8 +17,7 @@ export class AvroSchema implements Schema {
   readonly #known: ReadonlySet<NamedType>
 
   static parse(text: string, references: readonly ReferencedSchema[] = []): AvroSchema {
-    const parser = new AvroParser()
-    for (const reference of references) parser.parse(reference.text)
+    const parser = new AvroParser(references)
     const known = parser.names
     const type = parser.parse(text)
     return new AvroSchema(type, known)

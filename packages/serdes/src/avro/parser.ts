@@ -38,6 +38,11 @@ const KNOWN_OF_FIELDS = new Set(['default', 'doc', 'name', 'order', 'type', 'ali
 export class AvroParser {
   readonly #names = new Map<string, NamedType>()
 
+  /** `references` are parsed first. Several names can lead to one schema, whose types must be defined only once. */
+  constructor(references: readonly { readonly text: string }[] = []) {
+    for (const text of new Set(references.map(({ text }) => text))) this.parse(text)
+  }
+
   /** All named types defined so far. */
   get names(): ReadonlySet<NamedType> {
     return new Set(this.#names.values())

@@ -8,10 +8,7 @@ import type { RegistryClient, SchemaText } from './registry-client.ts'
 export async function loadAvroType(schema: SchemaText, registry: RegistryClient): Promise<AvroType> {
   if ((schema.schemaType ?? 'AVRO') !== 'AVRO')
     throw new TypeError(`the schema is of type ${schema.schemaType}, not AVRO`)
-  const parser = new AvroParser()
-  // Two references may point to the same schema, which must be parsed only once.
-  for (const text of new Set((await referencesOf(schema, registry)).map(({ text }) => text))) parser.parse(text)
-  return parser.parse(schema.schema)
+  return new AvroParser(await referencesOf(schema, registry)).parse(schema.schema)
 }
 
 /** Restores the length prefix that Confluent's serializers omit if the whole schema is `bytes`. */

@@ -11,7 +11,7 @@ import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format
 import { once } from './lookups.ts'
 import type { MessagePath } from './message-path.ts'
 import type { RegistryClient, SchemaText } from './registry-client.ts'
-import { givenText, rejectMisspeltOptions, type SchemaOptions } from './schema-options.ts'
+import { completeOptions, givenText, type SchemaOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
 /** Options of `avro`. */
@@ -37,8 +37,8 @@ export interface AvroOptions extends SchemaOptions, ValueForm {
  * export const orders = topic('orders', { value: avro<{ total: number }>({ registry, schema }) })
  * ```
  */
-export function avro<T = unknown>(options: AvroOptions): Serde<T> {
-  rejectMisspeltOptions('avro', options)
+export function avro<T = unknown>(given: AvroOptions): Serde<T> {
+  const options = completeOptions('avro', given)
   return new SchemaSerde<T>(new AvroFormat(options), options)
 }
 

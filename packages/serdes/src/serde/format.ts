@@ -42,6 +42,8 @@ export interface GivenSchema {
   encoder(): Promise<Encoder>
   /** Returns the schema in the registry's form, after registering the schemas that it refers to. */
   text(): Promise<SchemaText>
+  /** Returns the form that the same schema has with other options. A subject that has this form keeps it. */
+  readonly formerText?: (() => Promise<SchemaText>) | undefined
 }
 
 /** The parts of an encoder or decoder that data contract rules use to inspect values. */

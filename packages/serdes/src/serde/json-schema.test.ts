@@ -63,7 +63,11 @@ it('validates format only with isFormatChecked', async () => {
 })
 
 it('registers the JSON Schema of a zod schema and infers its types', async () => {
-  const serde = jsonSchema({ registry, schema: z.object({ id: z.int(), note: z.string().default('none') }) })
+  const serde = jsonSchema({
+    registry,
+    usesValidator: false,
+    schema: z.object({ id: z.int(), note: z.string().default('none') }),
+  })
   const value: { id: number; note?: string | undefined } = { id: 7 }
   const bytes = (await serde.serialize(value, context, [])) as Uint8Array
   const read: typeof value = await serde.deserialize(bytes, context, [])

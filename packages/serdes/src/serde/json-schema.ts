@@ -1,4 +1,5 @@
-import type { Serde } from '@ottla/client'
+import type { Serde, StandardSchema, ValidatedSerde } from '@ottla/client'
+import { withValidator } from '@ottla/client/internal'
 import { bufferOf } from '@ottla/platform'
 import { LayoutReader } from '../json-values/layout-reader.ts'
 import { writePlainJson } from '../json-values/plain-writer.ts'
@@ -10,8 +11,9 @@ import type { MessagePath } from './message-path.ts'
 import type { PrefixedWriter } from './prefix.ts'
 import type { SchemaText, StoredSchema } from './registry-client.ts'
 import type { FieldMap, MetadataTags } from './rules/field.ts'
-import { givenText, rejectMisspeltOptions, type SchemaOptions } from './schema-options.ts'
+import { completeOptions, givenText, type SchemaOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
+import { convertValidator, describeValidated } from './validator-schema.ts'
 
 /** Options of `jsonSchema`. */
 export interface JsonSchemaOptions extends SchemaOptions {
@@ -22,6 +24,11 @@ export interface JsonSchemaOptions extends SchemaOptions {
    * specify.
    */
   readonly isFormatChecked?: boolean
+  /**
+   * Whether a schema of zod or a similar library validates the values itself, with its refinements and transforms.
+   * Otherwise only its JSON Schema is checked. It is on with the safe defaults.
+   */
+  readonly usesValidator?: boolean
 }
 
 /** A schema from zod or another library that implements Standard JSON Schema. */
@@ -36,7 +43,8 @@ type InputOf<S extends SchemaSource> = NonNullable<S['~standard']['types']>['inp
 
 /**
  * Creates a serde for JSON keys or values whose JSON Schemas are in a registry. Values are validated when they are
- * written and, if `schema` is given, when they are read. With a zod schema, the value type is inferred.
+ * written and, if `schema` is given, when they are read. With a zod schema, the value type is inferred, and the safe
+ * defaults run that schema itself.
  *
  * @example
  * ```ts
@@ -45,19 +53,46 @@ type InputOf<S extends SchemaSource> = NonNullable<S['~standard']['types']>['inp
  * import { z } from 'zod'
  *
  * const registry = new RegistryClient({ urls: 'http://localhost:8081' })
- * export const bills = topic('bills', { value: jsonSchema({ registry, schema: z.object({ total: z.number() }) }) })
+ * const schema = z.object({ total: z.number() })
+ * export const bills = topic('bills', { value: jsonSchema({ registry, schema, defaults: 'safe-v1' }) })
  * ```
  */
+export function jsonSchema<Input, Output>(
+  options: Omit<JsonSchemaOptions, 'schema'> & { readonly schema: StandardSchema<Input, Output> } & (
+      | { readonly usesValidator: true }
+      | { readonly defaults: 'safe-v1'; readonly usesValidator?: true }
+    ),
+): ValidatedSerde<Input, Output>
 export function jsonSchema<S extends SchemaSource>(
   options: Omit<JsonSchemaOptions, 'schema'> & { readonly schema: S },
 ): Serde<InputOf<S>>
 export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T>
-export function jsonSchema(options: JsonSchemaOptions): Serde<unknown> {
-  rejectMisspeltOptions('jsonSchema', options)
-  const { schema } = options
-  const isSource = typeof schema === 'object' && '~standard' in schema
-  const text = isSource ? (schema as SchemaSource)['~standard'].jsonSchema.input({ target: 'draft-07' }) : schema
-  return new SchemaSerde(new JsonFormat({ ...options, ...(text !== undefined && { schema: text }) }), options)
+export function jsonSchema(given: JsonSchemaOptions): Serde<unknown> {
+  const options = completeOptions('jsonSchema', given)
+  const { usesValidator, isValidated = true } = options
+  if (!('~standard' in Object(options.schema))) return new SchemaSerde(new JsonFormat(options), options)
+  const validator = options.schema as StandardSchema
+  if (usesValidator) {
+    if (!isValidated) throw new TypeError('isValidated: false also needs usesValidator: false')
+    const former = async () => givenText({ ...options, schema: convertValidator(validator) }, 'JSON')!
+    const format = new JsonFormat({ ...options, schema: describeValidated(validator), isValidated: false }, former)
+    return withValidator(validator, new SchemaSerde(format, options))
+  }
+  const schema = convertValidator(validator)
+  if (usesValidator === undefined && isValidated) warnOfConversion(validator)
+  return new SchemaSerde(new JsonFormat({ ...options, schema }), options)
+}
+
+let hasWarned = false
+
+function warnOfConversion({ '~standard': { vendor } }: StandardSchema): void {
+  if (hasWarned) return
+  hasWarned = true
+  process.emitWarning(
+    `jsonSchema only converts a ${vendor} schema: its refinements and transforms do not run, and undeclared properties are written. ` +
+      "Give the serde defaults: 'safe-v1' to run it, or usesValidator: false to keep this.",
+    { code: 'OTTLA_VALIDATOR_NOT_RUN' },
+  )
 }
 
 class JsonFormat implements Format {
@@ -67,12 +102,14 @@ class JsonFormat implements Format {
   readonly #givenType: (() => Promise<JsonType>) | undefined
   readonly #compile: (schema: SchemaText) => Promise<JsonType>
 
-  constructor(options: JsonSchemaOptions) {
+  constructor(options: JsonSchemaOptions, formerText?: GivenSchema['formerText']) {
     const text = givenText(options, 'JSON')
     const { registry, isValidated = true, isFormatChecked = false } = options
     this.#compile = async (schema) => {
       const type = await compileJsonSchema(schema, registry, isFormatChecked)
-      return isValidated ? type : { ...type, problemOf: () => undefined }
+      // A validator replaces only its own schema, and not another one of the registry with which values are written.
+      const isOther = formerText !== undefined && schema !== text
+      return isValidated || isOther ? type : { ...type, problemOf: () => undefined }
     }
     if (text === undefined) return
     const type = once(() => this.#compile(text))
@@ -81,6 +118,7 @@ class JsonFormat implements Format {
       recordName: async () => titleOf(text),
       encoder: async () => new JsonEncoder(await type()),
       text: async () => text,
+      formerText,
     }
   }
 

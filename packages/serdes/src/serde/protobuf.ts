@@ -5,7 +5,7 @@ import type { Decoder, Encoder, Format, GivenSchema, ReadTarget } from './format
 import type { MessagePath } from './message-path.ts'
 import type { SchemaReference, SchemaText } from './registry-client.ts'
 import type { SerdeOptions } from './schema-options.ts'
-import { rejectMisspeltOptions } from './schema-options.ts'
+import { completeOptions } from './schema-options.ts'
 import { SchemaSerde } from './schema-serde.ts'
 
 /** Options of `protobuf`. */
@@ -45,8 +45,8 @@ export function protobuf<Desc extends DescMessage>(
   options: ProtobufOptions & { readonly schema: Desc | readonly Desc[] },
 ): Serde<MessageShape<Desc>>
 export function protobuf<T = Message>(options: ProtobufOptions): Serde<T>
-export function protobuf(options: ProtobufOptions): Serde<unknown> {
-  rejectMisspeltOptions('protobuf', options)
+export function protobuf(given: ProtobufOptions): Serde<unknown> {
+  const options = completeOptions('protobuf', given)
   return new SchemaSerde(new ProtobufFormat(options), options)
 }
 

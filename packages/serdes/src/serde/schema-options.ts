@@ -1,12 +1,16 @@
+import { applyDefaults } from '@ottla/client/internal/defaults'
 import { describeMisspeltOptions } from '@ottla/client/parts'
 import type { PerPart } from './per-part.ts'
 import type { RegistryClient, SchemaReference, SchemaText } from './registry-client.ts'
 import type { RuleOptions } from './rules/rule-options.ts'
+import { serdeDefaults } from './serde-defaults.ts'
 import type { SubjectOptions } from './subject-names.ts'
 
 /** Options common to the Avro, Protobuf and JSON Schema serdes. */
 export interface SerdeOptions extends SubjectOptions {
   readonly registry: RegistryClient
+  /** The table of default values. With `safe-v1`, no value is changed without an error. An explicit option wins. */
+  readonly defaults?: 'compatible' | 'safe-v1' | undefined
   /**
    * Whether to register the schema if the subject does not have it. The default is true, unless `useLatest`,
    * `latestWith`, `schemaId` or `schemaGuid` selects the schema.
@@ -63,10 +67,12 @@ const optionNames = [
   ...['isChecked', 'schemaIdIn', 'rules', 'schema', 'references', 'subjects', 'subjectsOtherwise', 'kafkaClusterId'],
   // The options of all formats are accepted, because one object may configure several serdes.
   ...['longs', 'logicalTypes', 'message', 'importSubjects', 'isValidated', 'isFormatChecked', 'unknownProperties'],
+  ...['defaults', 'usesValidator'],
 ]
 
-/** Throws a `TypeError` for an option whose name resembles a known one, because it would be ignored. */
-export function rejectMisspeltOptions(owner: string, options: SerdeOptions): void {
+/** Adds the selected defaults. Throws a `TypeError` for an option whose name resembles a known one, because it would be ignored. */
+export function completeOptions<Options extends SerdeOptions>(owner: string, options: Options): Options {
   const problems = describeMisspeltOptions(owner, options, optionNames)
   if (problems !== undefined) throw new TypeError(problems)
+  return applyDefaults(serdeDefaults, options.defaults, options)
 }

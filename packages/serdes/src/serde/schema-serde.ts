@@ -20,7 +20,7 @@ import { ReadVersions } from './read-versions.ts'
 import { RegistryClientError, type StoredSchema } from './registry-client.ts'
 import type { ReadRules, WriteRules } from './rules/schema-rules.ts'
 import type { SerdeOptions } from './schema-options.ts'
-import { schemaToWrite, writesGiven } from './schema-to-write.ts'
+import { chooseSchema, writesGiven } from './schema-to-write.ts'
 import { SubjectNames } from './subject-names.ts'
 
 interface Writer {
@@ -268,7 +268,7 @@ export class SchemaSerde<T> implements Serde<T> {
     const given = this.#format.given(typeName)
     const own = writesGiven(this.#options) ? await given?.encoder() : undefined
     const subject = await this.#subjects.find(context, given === undefined ? typeName : await given.recordName())
-    const schema = await schemaToWrite(subject, given && (() => given.text()), this.#options)
+    const schema = await chooseSchema(subject, given, this.#options)
     // For a nested Protobuf message, the index path must come from the registry's copy of the schema, because
     // normalization removes map entry messages and so changes the indexes.
     const isNested = own !== undefined && this.#format.hasPath && readMessagePath(own.path, 0).path.length > 1

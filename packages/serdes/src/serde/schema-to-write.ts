@@ -1,3 +1,5 @@
+import { isTransientFailure } from '@ottla/platform'
+import type { GivenSchema } from './format.ts'
 import type { RegisteredSchema, SchemaText } from './registry-client.ts'
 import type { SerdeOptions } from './schema-options.ts'
 
@@ -6,11 +8,27 @@ export function writesGiven({ autoRegister, useLatest, latestWith, schemaId, sch
   return autoRegister === true || !(useLatest || latestWith !== undefined || (schemaId ?? schemaGuid) !== undefined)
 }
 
+/** Like `schemaToWrite`. If the subject rejects the application's schema but has its former form, returns that one. */
+export async function chooseSchema(
+  subject: string,
+  given: GivenSchema | undefined,
+  options: SerdeOptions,
+): Promise<RegisteredSchema> {
+  try {
+    return await schemaToWrite(subject, given && (() => given.text()), options)
+  } catch (error) {
+    if (given?.formerText === undefined || isTransientFailure(error)) throw error
+    return schemaToWrite(subject, given.formerText, options).catch((other: unknown) => {
+      throw isTransientFailure(other) ? other : error
+    })
+  }
+}
+
 /**
  * Determines the schema for writing to a subject, and registers it if needed. `given` supplies the application's
  * schema.
  */
-export async function schemaToWrite(
+async function schemaToWrite(
   subject: string,
   given: (() => Promise<SchemaText>) | undefined,
   options: SerdeOptions,

@@ -42,8 +42,7 @@ export class TypeScriptTypes {
       return new ProtobufTypes(this.#module).add(ProtobufSchema.parse(text, references).descriptor())
     }
     if (schemaType === 'AVRO') {
-      const parser = new AvroParser()
-      for (const reference of references) parser.parse(reference.text)
+      const parser = new AvroParser(references)
       return new AvroTypes(this.#module, this.#avroForm).add(parser.parse(text), name)
     }
     const documents = new Documents()

@@ -68,8 +68,7 @@ function readId(bytes: Uint8Array): number {
 }
 
 function parseTypes(schemas: readonly string[]): AvroType {
-  const parser = new AvroParser()
-  return schemas.map((schema) => parser.parse(schema)).at(-1)!
+  return new AvroParser(schemas.slice(0, -1).map((text) => ({ text }))).parse(schemas.at(-1)!)
 }
 
 /** Spells a type as Java's Avro does. The registry compares bytes, so another spelling would become a new version. */
