@@ -1,1 +1,2 @@
+export { watchScheduledCommits } from './consumer/offsets/scheduled-commits.ts'
 export { withValidator } from './serde/validation/validated-serde.ts'

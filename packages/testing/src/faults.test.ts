@@ -181,3 +181,16 @@ test('a cluster moves leaders and coordinators, loses a leader, and advances tim
   await orders.produce('young')
   await orders.expectRecords([{ value: 'young', offset: 2 }])
 })
+
+test('keeps fixtures with old dates until the clock is advanced', async () => {
+  await using kafka = await startBroker({ topics: ['dated'], timeout })
+  await using client = await clientOf(kafka)
+  await client.produce('dated', [{ value: 'a', timestampMs: Date.parse('2024-03-01') }])
+  // This topic shows that retention has been checked.
+  const brief = kafka.topic('brief', { settings: { 'retention.ms': 1 } })
+  await brief.produce('b')
+  await brief.expectRecords([])
+  expect(await kafka.topic('dated').records()).toHaveLength(1)
+  await kafka.clock.advance('1s')
+  await kafka.topic('dated').expectRecords([])
+})

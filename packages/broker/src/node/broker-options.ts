@@ -71,6 +71,8 @@ export interface BrokerOptions {
    * without expiring the sessions between nodes.
    */
   readonly expiryClock?: Clock
+  /** @internal Skips the periodic retention check of a log. Test brokers use it to keep fixtures with old dates. */
+  readonly postponesRetention?: ((limits: { retentionMs: number; retentionBytes: number }) => boolean) | undefined
   /** Aborts a start that is waiting for other nodes. The start then rejects with the signal's reason. */
   readonly stopSignal?: AbortSignal
   /**

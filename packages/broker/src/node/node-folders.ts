@@ -61,6 +61,7 @@ export async function openFolders(
       if (fatalError === undefined) events.onFailure(directory)
       else options.onFatal?.(fatalError)
     },
+    postponesRetention: options.postponesRetention,
     onLogMoved: events.onLogMoved,
     pool,
     metrics,

@@ -12,6 +12,7 @@ import type { RecordSource, Taken } from './fetch/record-source.ts'
 import type { AssignmentOwner } from './group/membership.ts'
 import type { OffsetCommitter } from './offsets/offset-committer.ts'
 import type { PositionFinder } from './offsets/position-finder.ts'
+import { announceCommit } from './offsets/scheduled-commits.ts'
 import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import { type PauseOptions, Pauses } from './pauses.ts'
 
@@ -364,7 +365,10 @@ export class Assignment implements AssignmentOwner {
   #commitLater(): void {
     const { config, committer, cluster } = this.#options
     if (!config.enableAutoCommit || committer === undefined || this.#commits !== undefined) return
-    this.#commits = cluster.clock.setTimer(config.autoCommitIntervalMs, () => {
+    const { groupId, autoCommitIntervalMs: intervalMs } = config
+    const commitNow = () => {
+      withdraw()
+      this.#commits?.cancel()
       this.#commits = undefined
       committer
         .commitHandled(this.isTransactional ? [] : this.partitions, this.#options.commitLimits)
@@ -376,7 +380,9 @@ export class Assignment implements AssignmentOwner {
           )
         })
         .finally(() => this.#partitions.size > 0 && this.#commitLater())
-    })
+    }
+    const withdraw = announceCommit({ clusterId: cluster.metadata.clusterId, groupId, intervalMs, commitNow })
+    this.#commits = cluster.clock.setTimer(intervalMs, commitNow)
   }
 }
 

@@ -58,6 +58,8 @@ export interface LogManagerOptions {
   /** Worker threads for compaction, which must load `compactionTasks`. Without them, compaction runs on this thread. */
   readonly workers?: Workers
   readonly metrics?: Metrics
+  /** @internal Skips the periodic retention check of a log. Test brokers use it to keep fixtures with old dates. */
+  readonly postponesRetention?: ((limits: { retentionMs: number; retentionBytes: number }) => boolean) | undefined
   /** Called when a log directory and its logs go offline. */
   readonly onDirectoryFailure?: (directory: LogDirectory) => void
   /** Called when a log has moved to another log directory. */
@@ -221,7 +223,7 @@ export class LogManager {
     await this.#opener.openAll({ configFor, topicIdFor, directoryIdFor })
     this.#areLogsOpen = true
     await this.#openCleaner()
-    startPeriodicTasks(this.#environment, this.#background)
+    startPeriodicTasks(this.#environment, this.#background, this.#options.postponesRetention)
     const { retentionCheckMs, initialTaskDelayMs } = this.#environment.config
     const expire = ({ path }: LogDirectory) => this.#truncated.apply(this.#environment, path)
     this.#background.every(retentionCheckMs, expire, initialTaskDelayMs)

@@ -1,4 +1,5 @@
 import { inTurns } from '@ottla/platform'
+import type { LogConfig } from '../config.ts'
 import type { LogEnvironment } from '../environment.ts'
 import { StorageError } from '../errors.ts'
 import { META_PROPERTIES, METADATA_TOPIC } from '../files/disk-layout.ts'
@@ -6,7 +7,11 @@ import type { BackgroundWork } from './background-work.ts'
 import type { LogDirectoryState } from './log-directory.ts'
 
 /** Starts the periodic tasks for all logs: checkpoints, retention, flushes and producer expiration. */
-export function startPeriodicTasks(environment: LogEnvironment, background: BackgroundWork): void {
+export function startPeriodicTasks(
+  environment: LogEnvironment,
+  background: BackgroundWork,
+  postponesRetention: (config: LogConfig) => boolean = () => false,
+): void {
   const { config, disk } = environment
   const delayMs = config.initialTaskDelayMs
   background.every(config.recoveryPointCheckpointMs, (directory) => directory.recoveryPoints.write())
@@ -20,16 +25,24 @@ export function startPeriodicTasks(environment: LogEnvironment, background: Back
   background.every(config.producerIdExpirationCheckMs, ({ logs }) =>
     inTurns(environment.clock, logs, (log) => log.removeExpiredProducers()),
   )
-  background.every(config.retentionCheckMs, (directory) => deleteOldSegments(directory, background), delayMs)
+  background.every(
+    config.retentionCheckMs,
+    (directory) => deleteOldSegments(directory, background, postponesRetention),
+    delayMs,
+  )
   if (config.flushCheckMs !== Number.POSITIVE_INFINITY) {
     background.every(config.flushCheckMs, (directory) => flushDue(directory, background), delayMs)
   }
 }
 
 /** Applies retention to all logs except the metadata log, which is trimmed when its snapshots are written. */
-async function deleteOldSegments(directory: LogDirectoryState, background: BackgroundWork): Promise<void> {
+async function deleteOldSegments(
+  directory: LogDirectoryState,
+  background: BackgroundWork,
+  isPostponed: (config: LogConfig) => boolean,
+): Promise<void> {
   for (const log of [...directory.logs]) {
-    if (log.topic !== METADATA_TOPIC && !background.isStopped) {
+    if (log.topic !== METADATA_TOPIC && !background.isStopped && !isPostponed(log.config)) {
       await background.runForLog(directory, log.deleteOldSegments())
     }
   }

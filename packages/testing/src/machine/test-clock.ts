@@ -19,9 +19,12 @@ interface Pending {
   readonly ring: () => void
 }
 
+const DAY_MS = 86_400_000
+
 /** Real time plus the offset that a test has added. */
 export class MovableClock implements Clock, TestClock {
   readonly #pending = new Set<Pending>()
+  readonly #startedMs = realTime.monotonicMs()
   #aheadMs = 0
 
   /**
@@ -36,6 +39,15 @@ export class MovableClock implements Clock, TestClock {
 
   monotonicMs(): number {
     return realTime.monotonicMs() + this.#aheadMs
+  }
+
+  /**
+   * Whether a log keeps fixtures with old dates, which Kafka's rare retention checks would not reach during a test. A test
+   * of retention itself advances the clock, or sets a small limit.
+   */
+  keepsOldRecords({ retentionMs, retentionBytes }: { retentionMs: number; retentionBytes: number }): boolean {
+    if (this.#aheadMs > 0 || this.monotonicMs() - this.#startedMs >= DAY_MS) return false
+    return retentionMs >= DAY_MS && retentionBytes === Number.POSITIVE_INFINITY
   }
 
   afterTurn(callback: () => void): void {

@@ -130,6 +130,7 @@ export class TestNode implements TestBroker {
         metrics: new MetricRegistry(),
         logger,
       },
+      postponesRetention: (limits) => clock.keepsOldRecords(limits),
       expiryClock: incarnation.clock(clock),
       config,
       authentication,

@@ -21,3 +21,14 @@ it('follows the members and the progress of a share group', async () => {
   await group.expectMembers(0)
   expect(await group.expectCaughtUp()).toEqual([{ topic: 'mails', partition: 0, committed: 3, lag: 0 }])
 })
+
+it('sees a consumer with default settings catch up, but only with the records that it has handled', async () => {
+  await using kafka = await startBroker({ topics: ['orders'] })
+  await using client = await connect({ bootstrapServers: kafka.bootstrapServers, defaults: 'safe-v1' })
+  await kafka.topic('orders').produce('a')
+  const consumer = client.consumer({ groupId: 'billing', topics: ['orders'] })
+  await consumer.poll({ timeoutMs: 60_000 })
+  await expect(kafka.group('billing').expectCaughtUp({ timeout: 100 })).rejects.toThrow('lag=1')
+  void consumer.run({ eachRecord() {} })
+  expect(await kafka.group('billing').expectCaughtUp()).toMatchObject([{ committed: 1 }])
+})

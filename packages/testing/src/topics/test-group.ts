@@ -1,4 +1,5 @@
 import type { Client, TopicPartition } from '@ottla/client'
+import { watchScheduledCommits } from '@ottla/client/internal'
 import type { Settings } from '../options.ts'
 import { only, type TestContext } from '../test-context.ts'
 import { type Condition, expectThat, type WaitOptions } from '../waiting.ts'
@@ -25,6 +26,10 @@ interface Description {
 }
 
 type Position = TopicPartition & { readonly offset?: number | undefined; readonly lag?: number | undefined }
+
+/** The default of `auto.commit.interval.ms`. It equals the default timeout of a test in Jest and Vitest. */
+const USUAL_COMMIT_INTERVAL_MS = 5_000
+const scheduledCommits = watchScheduledCommits()
 
 /** A test's view of a consumer group or share group. */
 export class TestGroup {
@@ -78,7 +83,10 @@ export class TestGroup {
     only(await admin.configs.alter([{ resource: { type: 'group', name: this.id }, changes }]))
   }
 
-  /** Waits until the group has committed every record of its partitions, or a share group has finished every record. */
+  /**
+   * Waits until the group has committed every record of its partitions, or a share group has finished every record.
+   * Meanwhile, the group's consumers of `@ottla/client` in this process auto-commit without waiting for their interval.
+   */
   expectCaughtUp(options?: WaitOptions): Promise<GroupOffset[]> {
     return expectThat(this.isCaughtUp(options))
   }
@@ -105,6 +113,7 @@ export class TestGroup {
       `${topic}-${partition} committed=${committed ?? 'nothing'} lag=${lag}`
     const look = async () => {
       const offsets = await this.offsets()
+      if (offsets.some(({ lag }) => lag > 0)) await this.#hurryCommits()
       const found = offsets.length === 0 ? '\nIt has no assigned partitions and no commits' : listed(offsets, line)
       return {
         holds: offsets.length > 0 && offsets.every(({ lag }) => lag === 0),
@@ -113,6 +122,15 @@ export class TestGroup {
       }
     }
     return { timeout, look }
+  }
+
+  /** A longer interval is left alone, because a test may have set it to prevent commits. */
+  async #hurryCommits(): Promise<void> {
+    const { clusterId } = (await this.#context.client()).cluster.metadata
+    for (const commit of [...scheduledCommits]) {
+      const isOwn = commit.groupId === this.id && (commit.clusterId ?? clusterId) === clusterId
+      if (isOwn && commit.intervalMs <= USUAL_COMMIT_INTERVAL_MS) commit.commitNow()
+    }
   }
 }
 
