@@ -22,6 +22,7 @@ export const clientColumns: readonly Column[] = [
   { measure: 'ofBestOther', title: 'times the best other', digits: 2, better: 'more' },
   { measure: 'cpuOfBestOther', title: 'by client CPU', digits: 2, better: 'more' },
   { measure: 'ofSocket', title: 'of a bare socket', digits: 2, better: 'more' },
+  { measure: 'ofBatches', title: 'of batches()', digits: 2, better: 'more' },
 ]
 
 /**
@@ -29,6 +30,9 @@ export const clientColumns: readonly Column[] = [
  * client.
  */
 const SOCKET = 'socket'
+
+/** The driver that reads with `run` and `eachRecords`. It is compared with Ottla's own `batches()`. */
+const RUN = 'ottla-run'
 
 const PARTITION_COUNT = 3
 /** The size limit of a topic that is read, so that it stays in the page cache. */
@@ -39,6 +43,8 @@ interface Row {
   readonly work: 'produce' | 'awaited' | 'consume' | 'both' | 'fill'
   readonly recordBytes: number
   readonly perSend: number
+  /** Replaces the other clients. */
+  readonly against?: string
 }
 
 const rows: readonly Row[] = [
@@ -47,13 +53,16 @@ const rows: readonly Row[] = [
   { name: 'in: one awaited send at a time', work: 'awaited', recordBytes: 100, perSend: 1 },
   { name: 'out: 100 B, by batch', work: 'consume', recordBytes: 100, perSend: 1_000 },
   { name: 'out: 1 KB, by batch', work: 'consume', recordBytes: 1_000, perSend: 1_000 },
+  { name: 'out: 100 B, by run', work: 'consume', recordBytes: 100, perSend: 1_000, against: RUN },
   { name: 'in and out at once', work: 'both', recordBytes: 100, perSend: 1_000 },
 ]
 
 /** Compares Node clients against each broker. Each client runs in its own process. */
 export async function benchClient(options: ClientOptions, onRound: (round: Round) => void): Promise<void> {
   const chosen = chooseRows(rows, options)
-  const peers = await installPeers((name) => options.clients?.includes(name) ?? true)
+  const peers = await installPeers(
+    (name) => chosen.some(({ against }) => against === undefined) && (options.clients?.includes(name) ?? true),
+  )
   // Each consumer is alone in a new group, so the broker need not wait for more members.
   const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
   await withContestants(
@@ -62,7 +71,8 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
       for (const contestant of contestants) {
         for (const row of chosen) {
           // Skip the plain socket in the memory test, because it has no state that could grow.
-          const clients = ['ottla', ...peers.keys(), ...(row.work === 'both' ? [] : [SOCKET])]
+          const others = [...peers.keys(), ...(row.work === 'both' ? [] : [SOCKET])]
+          const clients = ['ottla', ...(row.against === undefined ? others : [row.against])]
           const filled = row.work === 'consume' ? await makeTopic(contestant, PARTITION_COUNT) : undefined
           if (filled !== undefined) {
             await runOne('ottla', {
@@ -98,8 +108,10 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
  * machine load.
  */
 export function compared(all: ReadonlyMap<string, Round['measures']>): [string, Round['measures']][] {
-  const others = [...all].filter(([client]) => client !== 'ottla' && client !== SOCKET).map(([, measures]) => measures)
+  const others = [...all].filter(([client]) => !['ottla', RUN, SOCKET].includes(client)).map(([, measures]) => measures)
   return [...all].map(([client, measures]) => {
+    if (client === RUN)
+      return [client, { ...measures, ofBatches: measures.recordsPerSecond! / all.get('ottla')!.recordsPerSecond! }]
     if (client !== 'ottla') return [client, measures]
     const { recordsPerSecond, cpuPerMillion } = measures
     const ofBest = {

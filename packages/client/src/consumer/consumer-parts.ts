@@ -113,11 +113,13 @@ export class ConsumerParts {
       onFailed,
       purpose: `fetch:${name}`,
       onData,
+      isReadInBatches: () => source.takesBatches,
       onLostPosition: (partition, truncatedTo) => finder.reset(partition, truncatedTo),
     })
     this.source = new RecordSource<unknown, unknown>({
       decoderOf: decoders.decoderOf,
       turnRecords: config.maxPollRecords,
+      joinedBytesMax: config.maxPartitionFetchBytes,
       onRoom: () => fetcher.pump(),
       onTaken: () => {
         watch.consecutive.undecodable = 0

@@ -29,7 +29,8 @@ export async function lockFolder(
       const path = pathOf(stateDir ?? privateTemporaryFolder(DEFAULT_FOLDER), applicationId, slot)
       const lock = FolderLock.take(path, { excludesSelf: true })
       const { fallbackReason: reason } = lock
-      if (reason !== undefined)
+      // A bundle has no koffi. All its instances then use leases, as they do on other systems than Linux.
+      if (reason !== undefined && !reason.includes('koffi'))
         logger?.warn({ path, reason }, 'the state directory is locked by a lease, not by the kernel')
       return { disk: machineDisk, path, release: () => lock.release() }
     } catch (cause) {

@@ -299,3 +299,15 @@ it('commits explicit offsets with metadata, and describes its group', async () =
   await consumer.stop()
   expect(await committedOf(topic)).toEqual([2])
 })
+
+it('keeps a subscription that was rejected for a missing topic, and reads it despite an invalid one', async () => {
+  const consumer = await consumerOf(await topicOf([]), { allowAutoTopicCreation: false })
+  for (const topic of ['created-later', 'not valid!'])
+    await expect(consumer.subscribe({ topic, fromBeginning: true })).rejects.toThrow()
+  await client.admin.createTopic({ name: 'created-later', partitions: 1 })
+  await write('created-later', ['a'])
+  const value = await new Promise(
+    (resolve) => void consumer.run({ eachMessage: async ({ message }) => resolve(message.value) }),
+  )
+  expect(String(value)).toBe('a')
+})

@@ -129,6 +129,21 @@ describe('with autoCommitMarks', () => {
     }),
   )
 
+  it('commits only the records of a batch whose mark comes after a rebalance', () =>
+    play(async (stage, client) => {
+      const consumer = stage.client().consumer(options)
+      const batches = consumer.batches()[Symbol.asyncIterator]()
+      await write(client, 10)
+      const slow = (await batches.next()).value
+      await write(client, 100)
+      await batches.next()
+      collect(stage, { topics: ['b'] })
+      expect((await batches.next()).value).toMatchObject({ firstOffset: 0, nextOffset: 110 })
+      consumer.markProcessed(slow)
+      await stage.world.sleep(6000)
+      expect(await committed(client)).toBe(10)
+    }))
+
   it('keeps the rest of a batch unmarked after a commit inside it', () =>
     play(async (stage, client) => {
       await write(client, 5)

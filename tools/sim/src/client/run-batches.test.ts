@@ -255,6 +255,21 @@ it('waits for a broker at the start and later, and reports that', () =>
     expect((await service.health()).status).toBe('working')
   }))
 
+it('passes a slow eachBatch nearly all records that have arrived since its last turn', () =>
+  play(async (stage, client) => {
+    const behind: number[] = []
+    let end = 0
+    void join(stage).consumer.run({
+      eachBatch({ nextOffset }) {
+        behind.push(end - nextOffset)
+        return stage.world.sleep(1_000)
+      },
+    })
+    for (; end < 200; end += 1) await Promise.all([write(client, 2), stage.world.sleep(100)])
+    // 20 records arrive in each partition between two of its turns.
+    expect([behind.length > 15, behind.filter((count) => count > 8)]).toEqual([true, []])
+  }))
+
 it('takes other defaults from the client, and lets explicit options win', () =>
   play(async (stage, client) => {
     await write(client, 2)

@@ -36,6 +36,8 @@ export class FetchBuffer {
   recordCount = 0
   /** The number of the last Fetch response that had records. */
   recordsResponse = 0
+  /** When that response arrived, on the monotonic clock. */
+  recordsMs = 0
 
   /** The offset of the next fetch, which follows the chunks. */
   fetchOffset: number | undefined

@@ -35,6 +35,8 @@ export interface FetcherOptions {
   readonly isCrcChecked: boolean
   readonly rackId: string
   readonly followerMaxAgeMs: number
+  /** Whether the reader takes all buffered records at once, so that a small buffer is worth topping up. */
+  readonly isReadInBatches?: () => boolean
   /** Called when new records are buffered. */
   readonly onData: () => void
   /** Called if the position is out of range, or if the log was truncated below it to `truncatedTo`. */
@@ -77,6 +79,9 @@ interface RequestedPartition {
 
 /** How many responses per partition may be buffered beyond the one being read. */
 const CHUNKS_AHEAD = 2
+/** Each buffered response holds its memory, so a buffer is topped up only a few times, at growing intervals. */
+const TOP_UPS_MAX = 9
+const TOP_UP_BACKOFF = { backoffMs: 100, backoffMaxMs: 5_000, multiplier: 1.5 }
 /** A long poll for some partitions must not delay the others, so each broker gets a second connection. */
 const CHANNELS_PER_NODE = 2
 /** The first Fetch version that identifies topics by id. */
@@ -190,11 +195,12 @@ export class Fetcher {
       const { wantedSinceMs = now } = partition.buffer
       partition.buffer.wantedSinceMs = undefined
       const isWanted = partition.buffer.fetchOffset !== undefined && !partition.isPaused && !partition.isLeaving
-      if (!isWanted || partition.buffer.chunks.length > CHUNKS_AHEAD) continue
+      const dueMs = isWanted ? this.#findDueMs(partition) : undefined
+      if (dueMs === undefined) continue
       if (isFull && !isStarved && (!partition.buffer.isDemanded || partition.buffer.chunks.length > 0)) continue
       partition.buffer.wantedSinceMs = wantedSinceMs
-      if (partition.buffer.retryAtMs > now) {
-        retryAtMs = Math.min(retryAtMs, partition.buffer.retryAtMs)
+      if (dueMs > now) {
+        retryAtMs = Math.min(retryAtMs, dueMs)
         continue
       }
       const nodeId = this.#nodeFor(partition, now)
@@ -217,6 +223,18 @@ export class Fetcher {
       const channel = this.#freeChannel(nodeId)
       if (channel !== undefined) void this.#fetchWithRecovery(channel, partitions, Math.ceil(room / byNode.size))
     }
+  }
+
+  /**
+   * Returns when to fetch a partition, or undefined if enough of it is buffered. A live partition fills its buffer with
+   * tiny responses at once. Without top-ups, a slow reader would then get only those records in its next batch.
+   */
+  #findDueMs({ buffer }: AssignedPartition): number | undefined {
+    const { isReadInBatches, partitionMaxBytes } = this.#options
+    const topUpCount = buffer.chunks.length - CHUNKS_AHEAD
+    if (topUpCount <= 0) return buffer.retryAtMs
+    if (topUpCount > TOP_UPS_MAX || buffer.sizeBytes >= partitionMaxBytes || !isReadInBatches?.()) return undefined
+    return Math.max(buffer.retryAtMs, buffer.recordsMs + backoffAfter(topUpCount, TOP_UP_BACKOFF))
   }
 
   /** Whether a request for the partition's current position is in flight. */
@@ -495,6 +513,7 @@ export class Fetcher {
     }
     partition.buffer.add(new FetchedChunk(records, options))
     partition.buffer.recordsResponse = this.responseCount
+    partition.buffer.recordsMs = cluster.clock.monotonicMs()
     this.fetchedBytes += records.length
     partition.buffer.fetchOffset = Math.max(end.offset, offset)
     partition.buffer.fetchedEpoch = end.leaderEpoch

@@ -3,7 +3,7 @@ import type { ConsumedRecord, RecordBytes } from '../records/consumed-record.ts'
 import { DeserializerUnavailableError, isPromise, type RecordDecoder } from '../records/record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 import type { ReadingBatch } from './fetch-buffer.ts'
-import type { OpenBatch } from './fetched-chunk.ts'
+import type { FetchedChunk, OpenBatch } from './fetched-chunk.ts'
 import type { Progress } from './progress.ts'
 import type { RecordSlice } from './record-slice.ts'
 
@@ -31,6 +31,8 @@ export interface RecordSourceOptions<K, V> {
   readonly decoderOf: (topic: string) => RecordDecoder<K, V>
   /** The number of records to take from one partition before switching to another. */
   readonly turnRecords: number
+  /** A batch joins the buffered responses of its partition up to this size, so that a slow reader catches up. */
+  readonly joinedBytesMax?: number
   /** Called when buffer space is freed. */
   readonly onRoom: () => void
   /** Called when records are delivered. */
@@ -55,6 +57,8 @@ export class RecordSource<K, V> {
   readonly #partitions = new Set<AssignedPartition>()
   /** Whether to attach the raw key and value to each delivered record. */
   keepsBytes = false
+  /** Whether the application reads many records at a time. */
+  takesBatches = false
   /** The total records in opened batches, for metrics. */
   recordCount = 0
   #current: AssignedPartition | undefined
@@ -109,6 +113,7 @@ export class RecordSource<K, V> {
    * decoded, the sink gets those before it, and the call then fails like `takeRecord`.
    */
   takeSlice(sink: SliceSink): boolean | Promise<unknown> {
+    this.takesBatches = true
     const partition = this.#choose()
     if (partition === undefined) return false
     const { reading } = partition.buffer
@@ -179,8 +184,9 @@ export class RecordSource<K, V> {
     })
   }
 
-  /** Takes the remaining records of one partition's oldest fetch response. */
+  /** Takes the remaining records of one partition's oldest fetch response, and those of small later ones. */
   takeBatch(): MaybeTaken<ConsumedBatch<K, V>> {
+    this.takesBatches = true
     const partition = this.#choose()
     if (partition === undefined) return undefined
     this.#turnCount = this.#options.turnRecords
@@ -288,15 +294,26 @@ export class RecordSource<K, V> {
   }
 
   #fill(partition: AssignedPartition, opened: OpenBatch[]): MaybeTaken<ConsumedBatch<K, V>> {
-    const chunk = partition.buffer.chunks[0]!
+    const { joinedBytesMax = 0 } = this.#options
+    let chunk = partition.buffer.chunks[0]!
+    let { sizeBytes } = chunk
+    let chunkCount = 1
     let inflatedBytes = 0
     const addAll = (next: OpenBatch | undefined): MaybeTaken<ConsumedBatch<K, V>> => {
       for (let batch = next; ; ) {
-        if (batch === undefined) return this.#finishBatch(partition, opened, true)
-        opened.push(batch)
-        this.#count(partition, batch)
-        inflatedBytes += batch.inflatedBytes
-        if (inflatedBytes > INFLATED_BYTES_MAX) return this.#finishBatch(partition, opened, false)
+        if (batch === undefined) {
+          const later = opened.length === 0 ? undefined : partition.buffer.chunks[chunkCount]
+          if (later === undefined || sizeBytes + later.sizeBytes > joinedBytesMax)
+            return this.#finishBatch(partition, opened, chunkCount, true)
+          chunk = later
+          chunkCount += 1
+          sizeBytes += later.sizeBytes
+        } else {
+          opened.push(batch)
+          this.#count(partition, batch)
+          inflatedBytes += batch.inflatedBytes
+          if (inflatedBytes > INFLATED_BYTES_MAX) return this.#finishBatch(partition, opened, chunkCount, false)
+        }
         const opening = chunk.open()
         if (isPromise(opening)) return this.#guarded(partition, () => opening, addAll)
         batch = opening
@@ -308,13 +325,15 @@ export class RecordSource<K, V> {
   #finishBatch(
     partition: AssignedPartition,
     opened: readonly OpenBatch[],
+    chunkCount: number,
     isWholeChunk: boolean,
   ): MaybeTaken<ConsumedBatch<K, V>> {
     const firstOffset = partition.position.offset!
     const last = opened.at(-1)
-    const nextOffset = Math.max(firstOffset, isWholeChunk ? partition.buffer.chunks[0]!.nextOffset : last!.nextOffset)
+    const chunks = partition.buffer.chunks.slice(0, chunkCount)
+    const chunk = chunks.at(-1)!
+    const nextOffset = Math.max(firstOffset, isWholeChunk ? chunk.nextOffset : last!.nextOffset)
     const decoder = this.#options.decoderOf(partition.topic)
-    const chunk = partition.buffer.chunks[0]!
     if (!isWholeChunk) chunk.isPartlyTaken = true
     const options = {
       partition: partition.partition,
@@ -330,9 +349,9 @@ export class RecordSource<K, V> {
       // end earlier than it did the first time.
       for (const offset of partition.buffer.skippedOffsets)
         if (offset < nextOffset) partition.buffer.skippedOffsets.delete(offset)
-      const batch = new ConsumedBatch({ ...options, opened, decoder, decoded, memory: chunk.memory })
+      const batch = new ConsumedBatch({ ...options, opened, decoder, decoded, memory: joinMemory(chunks) })
       const taken = this.#taken(partition, firstOffset, batch)
-      if (isWholeChunk) {
+      for (let left = isWholeChunk ? chunkCount : chunkCount - 1; left > 0; left -= 1) {
         partition.buffer.shift()
         this.#options.onRoom()
       }
@@ -375,10 +394,19 @@ export class RecordSource<K, V> {
     return value.then((done) => {
       partition.setHold('opening', false)
       const isWanted = version === partition.version && !partition.isLeaving && !partition.isPaused
-      if (isWanted) return then(done)
+      if (isWanted) return this.#guarded(partition, () => done as Value, then)
       if (version === partition.version) partition.rewind()
       return undefined as Result
     }, failed)
+  }
+}
+
+function joinMemory(chunks: readonly FetchedChunk[]): { release(): void } {
+  const memories = chunks.map(({ memory }) => memory)
+  return {
+    release() {
+      for (const memory of memories) memory?.release()
+    },
   }
 }
 

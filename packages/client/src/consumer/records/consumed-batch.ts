@@ -18,11 +18,11 @@ export interface BatchOptions<K, V> {
   /** The deserialized records, if they had to be deserialized in advance. */
   readonly decoded: readonly ConsumedRecord<K, V>[] | undefined
   /** The buffer that holds the records, if no other code references it. */
-  readonly memory?: SharedMemory | undefined
+  readonly memory?: Pick<SharedMemory, 'release'> | undefined
 }
 
 /**
- * The records of one partition from one fetch response, in order. Records are decoded lazily during iteration, so a
+ * Consecutive fetched records of one partition. Records are decoded lazily during iteration, so a
  * batch that is never iterated allocates no record objects.
  *
  * High-throughput applications can call `release`, which reuses the batch's memory for a later response and reduces
@@ -51,7 +51,7 @@ export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<C
   #opened: readonly OpenBatch[] | undefined
   readonly #decoder: RecordDecoder<K, V>
   #decoded: readonly ConsumedRecord<K, V>[] | undefined
-  #memory: SharedMemory | undefined
+  #memory: Pick<SharedMemory, 'release'> | undefined
   #recordCount: number | undefined
 
   constructor(options: BatchOptions<K, V>) {

@@ -47,13 +47,16 @@ export class Topics {
       const { topics } = await cluster.refresh({ topics: 'all' })
       for (const name of topics.keys()) if (patterns.some((pattern) => name.search(pattern) >= 0)) names.push(name)
     }
+    // As in KafkaJS, the subscription stays if the lookup fails, so an application can create the topic and call `run`.
+    for (const name of names) this.fromBeginning.set(name, fromBeginning)
     const missing = names.filter((name) => cluster.metadata.topic(name) === undefined)
     if (missing.length > 0) {
       const { errors } = await cluster.refresh({ topics: missing, allowAutoTopicCreation: allowsCreation })
+      // KafkaJS reads the other topics despite a forbidden or invalid one, at which the core consumer would fail.
+      for (const name of missing) if (errors.get(name)?.retriable === false) this.fromBeginning.delete(name)
       const [error] = missing.flatMap((name) => errors.get(name) ?? [])
       if (error !== undefined) throw error
     }
-    for (const name of names) this.fromBeginning.set(name, fromBeginning)
   }
 }
 
