@@ -1,4 +1,5 @@
 import { type ConfigSetting, succeeded } from '@ottla/client'
+import { listStreamsOwners } from '@ottla/client/internal'
 import { expandUnits, HIDDEN_SECRET, healthStatus, isSecretSetting } from '@ottla/operations'
 import { z } from 'zod'
 import { requireChangeable } from '../service-topic-guard.ts'
@@ -78,8 +79,7 @@ function settingRow({ name, value, source, isReadOnly, isSensitive, synonyms, do
 /** Recognizes the internal topics of other tools, and those of a Streams application, which start with its group id. */
 function isAuxiliary(topic: string, groups: ReadonlyMap<string, unknown>): boolean {
   if (/^(__|_confluent)/.test(topic)) return true
-  if (!/-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$/i.test(topic)) return false
-  return [...topic.matchAll(/-/g)].some(({ index }) => groups.has(topic.slice(0, index)))
+  return listStreamsOwners(topic).some((id) => groups.has(id))
 }
 
 const resource = { type: z.enum(['topic', 'broker', 'group']), name }

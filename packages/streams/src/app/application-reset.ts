@@ -1,4 +1,5 @@
 import { type Client, succeeded, type TopicPartition } from '@ottla/client'
+import { listStreamsOwners } from '@ottla/client/internal'
 import { describeUnknownOptions } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import { StreamsError } from '../errors.ts'
@@ -40,10 +41,6 @@ export interface ResetResult {
 }
 
 const OPTION_NAMES = ['applicationId', 'topology', 'inputTopics', 'to', 'dryRun', 'force']
-
-/** Matches the part of an internal topic's name that follows the application id. */
-const INTERNAL_NAME =
-  /^(.+-(changelog|repartition|subscription-(registration|response)-topic)|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/
 
 /**
  * Resets a stopped application: deletes its changelogs, repartition topics and group, and sets its input offsets. Input
@@ -125,9 +122,8 @@ async function requireVisibleOwners(
   for (const topic of topics) {
     // A generated name has dashes too, but is not part of an application id.
     if (read.has(topic) || /^-K(STREAM|TABLE)-/.test(topic.slice(applicationId.length))) continue
-    for (const { index } of topic.matchAll(/-/g))
-      if (index > applicationId.length && INTERNAL_NAME.test(topic.slice(index + 1)))
-        topicByOwner.set(topic.slice(0, index), topic)
+    for (const owner of listStreamsOwners(topic))
+      if (owner.length > applicationId.length) topicByOwner.set(owner, topic)
   }
   const owners = await admin.groups.describeAll([...topicByOwner.keys()])
   const hidden = owners.find(({ error }) => error?.errorName === 'GROUP_AUTHORIZATION_FAILED')?.groupId
@@ -168,8 +164,7 @@ async function inferTopics(
   { applicationId, inputTopics = [] }: ApplicationResetOptions,
   existing: string[],
 ) {
-  const looksInternal = (topic: string, id: string) =>
-    topic.startsWith(`${id}-`) && INTERNAL_NAME.test(topic.slice(id.length + 1))
+  const looksInternal = (topic: string, id: string) => listStreamsOwners(topic).includes(id)
   const read = new Set((await admin.groups.committed(applicationId)).map(({ topic }) => topic))
   // Offsets are never committed for a changelog, so a "-changelog" topic that has committed offsets is an input topic.
   const isInput = (topic: string) =>

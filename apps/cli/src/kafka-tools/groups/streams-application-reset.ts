@@ -1,4 +1,5 @@
 import { type Client, succeeded } from '@ottla/client'
+import { listStreamsOwners } from '@ottla/client/internal'
 import { activeState, applyOffsetReset, compareText, type NewOffset } from '@ottla/operations'
 import { InputError } from '../../errors/report.ts'
 import { goalOf, type PlanOptions, planFor } from '../../groups/reset-offsets.ts'
@@ -9,9 +10,6 @@ import { ACCESS_FLAGS, fileSettings, serversOf, withToolClient } from '../runner
 import { GOAL_FLAGS, GOAL_NAMES, planOptionsOf } from './reset-groups.ts'
 
 const { 'to-current': _notHere, ...GOALS } = GOAL_FLAGS
-/** Matches the name suffixes of a Streams application's internal topics. */
-const INTERNAL =
-  /-(changelog|repartition|subscription-(registration|response)(-\d+)?-topic)$|-KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic$/
 
 export const main = flagTool({
   about:
@@ -68,9 +66,7 @@ async function rejectActiveGroup(client: Client, application: string, flags: Fla
 
 function internalTopics(application: string, existing: readonly string[], flags: Flags): readonly string[] {
   const given = [...listIn(flags, 'input-topics'), ...listIn(flags, 'intermediate-topics')]
-  const inferred = existing.filter(
-    (name) => name.startsWith(`${application}-`) && INTERNAL.test(name) && !given.includes(name),
-  )
+  const inferred = existing.filter((name) => listStreamsOwners(name).includes(application) && !given.includes(name))
   const named = listIn(flags, 'internal-topics')
   const foreign = named.filter((name) => !inferred.includes(name))
   if (foreign.length > 0)
