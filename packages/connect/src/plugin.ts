@@ -87,6 +87,8 @@ export interface Plugin<T> {
 
 /** Describes a transform and creates instances of it. */
 export interface TransformationPlugin extends Plugin<Transformation> {
+  /** Whether every record keeps its topic. Without it, `ottla apply` assumes that a source can write any topic. */
+  keepsTopic?(properties: Properties): boolean
   /** Creates a transform. The worker passes the logger of the task. */
   create(properties: Properties, logger?: Logger): Transformation
 }

@@ -35,6 +35,7 @@ export const fileStreamSource = defineSource({
     }
     return true
   },
+  listTopics: ({ topic }) => [topic],
   start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger, reportGap }) => {
     const sourcePartition = file ? { filename: file } : null
     const stored = sourcePartition && (await offsetOf(sourcePartition))

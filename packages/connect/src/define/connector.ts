@@ -131,6 +131,8 @@ interface ConnectorPlugin {
 /** A source connector as a worker loads it. Create one with `defineSource`. */
 export interface SourcePlugin extends ConnectorPlugin {
   readonly kind: 'source'
+  /** Returns the topics that it can write, with `*` for any characters, or undefined if the settings do not tell. */
+  listTopics?(properties: Properties): readonly string[] | undefined
   /** Starts one task with a config that `taskConfigs` returned. An error fails the task. */
   startTask(properties: Properties, context: SourceContext): Promise<SourceTask>
   /** Settings for the producer of each task. The worker's and the connector's producer settings override them. */

@@ -94,6 +94,8 @@ export interface SourceDefinition<Shape extends SettingsShape> extends Connector
    * false.
    */
   supportsExactlyOnce?(settings: SettingsOf<Shape>): boolean
+  /** Returns the topics that it can write, with `*` for any characters, or undefined if the settings do not tell. */
+  listTopics?(settings: SettingsOf<Shape>): readonly string[] | undefined
   /** Whether tasks use `context.transaction`, as `transaction.boundary=connector` demands. Defaults to false. */
   definesTransactions?(settings: SettingsOf<Shape>): boolean
   /** Starts one task with its parsed settings. An error fails the task. */
@@ -145,6 +147,7 @@ export function defineSource<Shape extends SettingsShape>(definition: SourceDefi
     kind: 'source',
     startTask: async (properties, context) => start(parse(properties), context),
     supportsExactlyOnce: (properties) => supportsExactlyOnce?.(parse(properties)) ?? false,
+    listTopics: (properties) => definition.listTopics?.(parse(properties)),
     definesTransactions: (properties) => definesTransactions?.(parse(properties)) ?? false,
   }
   return withOriginal(plugin, definition.original)
@@ -239,6 +242,8 @@ export interface TransformDefinition<Shape extends SettingsShape> {
   readonly settings: Shape
   /** The Java transform that this one replaces, with those of its settings that `settings` does not declare. */
   readonly original?: Original
+  /** Whether every record keeps its topic. Without it, `ottla apply` assumes that a source can write any topic. */
+  keepsTopic?(properties: Properties): boolean
   /**
    * Returns the function that transforms one record. That function returns null to drop the record. `onLoss` reports a
    * gap, which must not quote data. A string is a possible gap.
@@ -268,7 +273,7 @@ export interface TransformDefinition<Shape extends SettingsShape> {
 export function defineTransform<Shape extends SettingsShape>(
   definition: TransformDefinition<Shape>,
 ): TransformationPlugin & { readonly kind: 'transformation' } {
-  const { name: className, aliases, version, settings, original, create } = definition
+  const { name: className, aliases, version, settings, original, keepsTopic, create } = definition
   const config = configOf(settings)
   return {
     kind: 'transformation',
@@ -277,6 +282,7 @@ export function defineTransform<Shape extends SettingsShape>(
     ...(version !== undefined && { version }),
     config,
     ...(original !== undefined && { original }),
+    ...(keepsTopic !== undefined && { keepsTopic }),
     create: (given, logger = silentLogger) => {
       const properties = withPresentNames({ config, original }, given)
       rejectSettings(findRejectedSettings({ config, original }, properties))

@@ -1,6 +1,8 @@
 import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
 import { describeConfig } from '../config/config-answer.ts'
+import type { Properties } from '../config/config-def.ts'
+import { definedEntries } from '../config/properties.ts'
 import type { Plugin } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
 import { adviseOnMissing } from '../runtime/missing-plugin.ts'
@@ -8,11 +10,12 @@ import { BUILT_IN_VERSION, type Plugins, versionProblem } from '../runtime/plugi
 import { settingsOf } from '../settings/connector-settings.ts'
 import { inheritDefaults } from '../worker/stored-defaults.ts'
 import { validateConnector } from '../worker/validation/validation.ts'
+import { listWrittenTopics } from '../worker/validation/written-topics.ts'
 import * as results from './results.ts'
 import { isTrue, parseBody, type RestRequest, type Route, route, settingsBody } from './route.ts'
 
 const listQuery = z.object({ connectorsOnly: z.boolean().default(true) })
-const validateQuery = z.object({ warnings: z.boolean().optional() })
+const validateQuery = z.object({ warnings: z.boolean().optional(), only: z.literal('topics').optional() })
 const describeQuery = z.object({ version: z.string().optional() })
 
 export const pluginRoutes: readonly Route[] = [
@@ -63,6 +66,10 @@ async function validate(request: RestRequest): Promise<unknown> {
   if (plugin === undefined) throw new HttpError(404, `Unknown plugin ${name}. ${adviseOnMissing(name, connectors)}`)
   if (findPlugin(connectors, given['connector.class']?.trim() ?? '') !== plugin)
     throw new HttpError(400, `connector.class in the settings is not ${name}`)
+  if (request.query.get('only') === 'topics') {
+    const writes = listWrittenTopics(herder.parts.plugins, Object.fromEntries(definedEntries(given as Properties)))
+    return { name, error_count: 0, groups: [], configs: [], writes }
+  }
   const { warnings, ...answer } = await validateConnector(herder.parts, await inheritDefaults(herder.parts, given))
   return isTrue(request.query.get('warnings')) ? { ...answer, warnings } : answer
 }

@@ -78,6 +78,7 @@ export const validation = z.object({
   error_count: z.int(),
   groups: texts,
   configs: z.array(z.object({ definition, value })),
+  writes: texts.nullable().optional(),
   warnings: z
     .array(z.object({ setting: text, message: text, code: text.optional(), subject: text.optional() }))
     .optional(),

@@ -41,5 +41,5 @@ const all = [
 
 /** All built-in transforms, keyed by Java class name. */
 export const transformations: ReadonlyMap<string, Plugin<Transformation>> = new Map(
-  all.map((each) => [each.className, each]),
+  all.map((each) => [each.className, { ...each, keepsTopic: () => each !== regexRouter && each !== timestampRouter }]),
 )

@@ -6,6 +6,7 @@ import { datagenOriginal, datagenSettings } from './settings.ts'
 export const datagenSource = checkedSource({
   name: 'io.confluent.kafka.connect.datagen.DatagenConnector',
   settings: datagenSettings,
+  listTopics: (settings) => [settings['kafka.topic']],
   original: datagenOriginal,
   supportsExactlyOnce: () => true,
   alterOffsets: () => true,

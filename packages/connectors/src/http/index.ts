@@ -22,6 +22,7 @@ export const httpSink = checkedSink({
 export const httpSource = checkedSource({
   name: 'io.confluent.connect.http.HttpSourceConnector',
   settings: httpSourceSettings,
+  listTopics: (settings) => [settings['topic.name.pattern']],
   original: httpSourceOriginal,
   validate: httpSourceProblems,
   alterOffsets: () => true,

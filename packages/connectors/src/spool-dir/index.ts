@@ -19,6 +19,7 @@ import {
 const javaPackage = 'com.github.jcustenborder.kafka.connect.spooldir'
 
 const folderSource = {
+  listTopics: ({ topic }: { readonly topic: string }) => [topic],
   supportsExactlyOnce: () => true,
   alterOffsets: (_settings: unknown, offsets: readonly PlaceOffset[]) => {
     for (const { partition, offset } of offsets) {

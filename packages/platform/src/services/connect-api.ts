@@ -131,6 +131,12 @@ export class ConnectApi {
     return this.send('GET', pluginPath(plugin))
   }
 
+  /** Returns the topics that a connector with these settings can write, with `*` for any characters, if the worker tells. */
+  async writtenTopics(config: Readonly<Record<string, string>>): Promise<string[] | undefined> {
+    const path = `${pluginPath(config['connector.class'] ?? '')}/validate?only=topics` as const
+    return (await this.send<{ writes?: string[] | null }>('PUT', path, config)).writes ?? undefined
+  }
+
   validate<Validation>(plugin: string, config: object, { warnings = true } = {}): Promise<Validation> {
     return this.send('PUT', `${pluginPath(plugin)}/validate${warnings ? '?warnings=true' : ''}`, config)
   }

@@ -2,6 +2,7 @@ import { ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
 import { mongodbDefaults } from '../events/capture-defaults.ts'
 import { captureWarnings, snapshotWarnings } from '../events/capture-settings.ts'
+import { listCaptureTopics } from '../events/written-topics.ts'
 import { checkOffset } from './change-stream.ts'
 import { debeziumForMongodb, MONGODB_DEBEZIUM_VERSION, mongodbProblems, mongodbSettings } from './mongodb-settings.ts'
 import { MongodbTask } from './mongodb-task.ts'
@@ -13,6 +14,7 @@ export const mongodbCdc = defineSource({
   version: MONGODB_DEBEZIUM_VERSION,
   settings: mongodbSettings,
   defaults: mongodbDefaults,
+  listTopics: listCaptureTopics,
   original: debeziumForMongodb,
   validate: (settings, { properties }) => mongodbProblems(settings, properties),
   warnings: (settings) => [...captureWarnings(settings), ...snapshotWarnings(settings['snapshot.mode'])],

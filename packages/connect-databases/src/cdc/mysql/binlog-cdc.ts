@@ -2,6 +2,7 @@ import { ConnectError, defineSource, type SourcePlugin } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
 import { binlogDefaults } from '../events/capture-defaults.ts'
 import { captureWarnings, DEBEZIUM_VERSION, snapshotWarnings } from '../events/capture-settings.ts'
+import { listCaptureTopics } from '../events/written-topics.ts'
 import type { ConnectorName } from './binlog-capture.ts'
 import { parseBinlogOffset } from './binlog-offset.ts'
 import { binlogProblems, binlogSettings, otherBinlogSettings } from './binlog-settings.ts'
@@ -24,6 +25,7 @@ function defineBinlogSource(connector: ConnectorName, name: string, product: str
     version: DEBEZIUM_VERSION,
     settings: binlogSettings,
     defaults: binlogDefaults,
+    listTopics: listCaptureTopics,
     original: { name: `Debezium for ${product}`, settings: otherBinlogSettings(sourceMaker), failsTask: /^/ },
     validate: (settings, { properties }) => binlogProblems(settings, properties),
     warnings: async (settings, context) => [

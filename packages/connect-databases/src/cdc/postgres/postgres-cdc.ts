@@ -2,6 +2,7 @@ import { ConnectError, defineSource } from '@ottla/connect'
 import { throwIfProblems } from '../../sql/settings.ts'
 import { postgresDefaults } from '../events/capture-defaults.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
+import { listCaptureTopics } from '../events/written-topics.ts'
 import { parseCdcOffset } from './cdc-offset.ts'
 import { cdcProblems, cdcSettings, cdcWarnings, debeziumForPostgres } from './cdc-settings.ts'
 import { CdcTask } from './cdc-task.ts'
@@ -17,6 +18,7 @@ export const postgresCdc = defineSource({
   version: DEBEZIUM_VERSION,
   settings: cdcSettings,
   defaults: postgresDefaults,
+  listTopics: listCaptureTopics,
   original: debeziumForPostgres,
   validate: (settings, { properties }) => cdcProblems(settings, properties),
   warnings: async (settings, context) => [...cdcWarnings(settings), ...(await findCatalogWarnings(settings, context))],

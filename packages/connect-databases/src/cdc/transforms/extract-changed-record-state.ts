@@ -8,6 +8,7 @@ import { fieldSchemaOf, isEnvelope, type Struct, valueAt } from './change-record
 export const extractChangedRecordState = defineTransform({
   name: 'io.debezium.transforms.ExtractChangedRecordState',
   version: DEBEZIUM_VERSION,
+  keepsTopic: () => true,
   original: { name: 'Debezium 2.7 to 3.3', settings: {} },
   settings: {
     'header.changed.name': z.string().default('').describe('The header for the names of the changed fields.'),

@@ -46,6 +46,7 @@ const settings = {
 export const extractNewDocumentState = defineTransform({
   name: 'io.debezium.connector.mongodb.transforms.ExtractNewDocumentState',
   version: MONGODB_DEBEZIUM_VERSION,
+  keepsTopic: () => true,
   settings,
   original: {
     name: 'Debezium 3.6',

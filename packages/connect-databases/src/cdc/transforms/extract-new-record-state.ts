@@ -69,6 +69,7 @@ const formerNames = {
 export const extractNewRecordState = defineTransform({
   name: 'io.debezium.transforms.ExtractNewRecordState',
   version: DEBEZIUM_VERSION,
+  keepsTopic: (properties) => !properties['route.by.field'],
   settings,
   original: { name: 'Debezium 2.7 to 3.3', settings: formerNames },
   create: (given, logger, onLoss) => {

@@ -14,6 +14,7 @@ export const jdbcSource = defineSource({
   taskClassName: 'io.confluent.connect.jdbc.source.JdbcSourceTask',
   version: JDBC_VERSION,
   settings: sourceSettings,
+  listTopics: (settings) => [`${settings['topic.prefix']}*`],
   defaults: {
     'safe-v1': {
       'timestamp.granularity': {

@@ -268,6 +268,9 @@ class Validation {
         ...own,
         ...(this.#problems.get(name) ?? []).map((problem) => redact(problem, this.#resolved.secrets)),
       ]
+      const [, provider] = (!isProvided && /\$\{(\w+):[^{}]*\}/.exec(raw ?? '')) || []
+      if (provider !== undefined && errors.length > 0)
+        errors[0] = `${name} refers to the config provider ${provider}, which this worker lacks in config.providers, or which has no such key. Without it, ${errors[0]}`
       return { definition, value: { ...value, ...(isProvided && { value: raw }), errors } }
     })
     const unused = this.#hasInvalidChain ? [] : findUnusedSettings(this.#parts.plugins, this.#raw)
