@@ -1,4 +1,4 @@
-import type { RegistryClient } from '@ottla/serdes'
+import type { RegistryClient, SchemaText } from '@ottla/serdes'
 
 /** The properties of an existing topic that statements depend on. */
 export interface TopicState {
@@ -37,10 +37,13 @@ export interface Cluster {
   createTopic(topic: NewTopic): Promise<void>
   deleteTopic(name: string): Promise<void>
   readonly registry: RegistryClient | undefined
+  /** The schemas that are about to be registered, by subject. */
+  readonly plannedSchemas?: ReadonlyMap<string, SchemaText>
 }
 
 /** Remembers topic changes without making them, so that all statements of a request can be tried before any runs. */
 export class ClusterSandbox implements Cluster {
+  readonly plannedSchemas = new Map<string, SchemaText>()
   readonly #cluster: Cluster
   readonly #topics = new Map<string, TopicState | undefined>()
 

@@ -240,12 +240,25 @@ function checkExisting(
   return undefined
 }
 
-async function prepareSource(
+/** Returns the columns that a statement would give its stream or table, even if it cannot replace the present one. */
+export async function planColumns(
+  statement: StatementOf<'createSource' | 'createAs'>,
+  text: string,
+  context: PlanContext,
+  cluster: Cluster,
+): Promise<Source['columns']> {
+  if (statement.kind === 'createSource') return (await inferSource(statement, text, context, cluster)).source.columns
+  const properties = new Properties(statement.properties, SINK_PROPERTIES, statement.position)
+  return planCreateAs(statement, text, properties, { ...context, tolerate() {} }).query.plan.target.columns
+}
+
+async function inferSource(
   statement: StatementOf<'createSource'>,
   text: string,
   context: PlanContext,
   cluster: Cluster,
-): Promise<Prepared> {
+) {
+  const warnings: string[] = []
   const properties = new Properties(statement.properties, SOURCE_PROPERTIES, statement.position)
   const [key, value] = [
     readDeclaredFormat('key', statement, properties, context),
@@ -258,14 +271,30 @@ async function prepareSource(
     if (!isInferred || !FORMATS[format.name].usesRegistry) return { format, inferred: [] }
     const found = await inferColumns(cluster.registry, topic, part, part === 'key' ? forSingleKey(format) : format, {
       keepsWrappers,
+      planned: cluster.plannedSchemas?.get(`${topic}-${part}`),
       declared: old && recordPartOf(old, part).columns,
     })
     const stored =
-      part === 'value' && format.schemaId === undefined ? context.storedSources?.get(statement.name) : undefined
+      part === 'value' && format.schemaId === undefined
+        ? (context.storedSources?.get(statement.name) ?? old)
+        : undefined
     const earlier = (stored?.topic === topic ? recordPartOf(stored, part).columns : []).filter(
       ({ name }) => !statement.columns.some((column) => column.name === name),
     )
-    if (found !== undefined) return { format: found.format, inferred: keepPositions(earlier, found.columns) }
+    if (found !== undefined) {
+      const inferred = keepPositions(earlier, found.columns)
+      const removed = earlier.filter(({ name }) => !found.columns.some((column) => column.name === name))
+      if (removed.length > 0)
+        warnings.push(
+          `It keeps ${removed.map(({ name }) => formatName(name)).join(', ')}, which its schema no longer has`,
+        )
+      else if (
+        inferred.length > earlier.length &&
+        inferred.some(({ name }, index) => name !== found.columns[index]!.name)
+      )
+        warnings.push('Its new columns come last, unlike in its schema')
+      return { format: found.format, inferred }
+    }
     if (part === 'key' && statement.type === 'STREAM') return { format, inferred: [] }
     throw new SqlError(
       'schema-not-found',
@@ -276,7 +305,16 @@ async function prepareSource(
     )
   }
   const parts = { key: await define('key', key), value: await define('value', value) }
-  const source = defineSource(statement, text, properties, parts, context)
+  return { source: defineSource(statement, text, properties, parts, context), old, parts, properties, warnings }
+}
+
+async function prepareSource(
+  statement: StatementOf<'createSource'>,
+  text: string,
+  context: PlanContext,
+  cluster: Cluster,
+): Promise<Prepared> {
+  const { source, old, parts, properties, warnings } = await inferSource(statement, text, context, cluster)
   if (old !== undefined) checkSourceReplacement(old, source, statement.position)
   const listed = (['key', 'value'] as const).filter((part) => parts[part].inferred.length === 0)
   const effects = [
@@ -294,7 +332,7 @@ async function prepareSource(
       : undefined
   return {
     change: { kind: 'putSource', source, query },
-    message: `${source.type === 'STREAM' ? 'Stream' : 'Table'} created`,
+    message: [`${source.type === 'STREAM' ? 'Stream' : 'Table'} created`, ...warnings].join('. Warning: '),
     effects,
   }
 }

@@ -17,6 +17,8 @@ const VERSIONS_MAX = 100
 interface InferOptions {
   /** Whether Protobuf's wrapper types become structs. */
   readonly keepsWrappers?: boolean | undefined
+  /** A schema that is about to become the subject's latest. */
+  readonly planned?: SchemaText | undefined
   /** The columns of the stream or table that is replaced. */
   readonly declared?: readonly Field[] | undefined
 }
@@ -30,13 +32,13 @@ export async function inferColumns(
   topic: string,
   part: 'key' | 'value',
   given: Format,
-  { keepsWrappers = false, declared = [] }: InferOptions = {},
+  { keepsWrappers = false, declared = [], planned }: InferOptions = {},
 ): Promise<InferredColumns | undefined> {
   if (!FORMATS[given.name].usesRegistry) return undefined
   const client = requireRegistry(registry, given)
   const subject = `${topic}-${part}`
   const text = await (given.schemaId === undefined
-    ? findLatest(client, subject)
+    ? (planned ?? findLatest(client, subject))
     : fetchById(client, subject, given.schemaId))
   if (text === undefined) return undefined
   const schema = await loadSchema(client, text, given)
@@ -267,7 +269,7 @@ async function fetchById(registry: RegistryClient, subject: string, id: number):
   return { schema: found.schema, schemaType: found.schemaType ?? 'AVRO', references: found.references ?? [] }
 }
 
-function findLatest(registry: RegistryClient, subject: string): Promise<RegisteredSchema | undefined> {
+export function findLatest(registry: RegistryClient, subject: string): Promise<RegisteredSchema | undefined> {
   return unlessMissing(registry.latest(subject))
 }
 

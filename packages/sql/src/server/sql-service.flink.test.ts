@@ -27,7 +27,9 @@ test('a view and a statement set survive a restart, and the watermark alone clos
     await sql.start('one')
     await sql.write('o', [{ value: { k: 'x', ms: 5000 } }])
     expect(await sql.query(`${FLINK} SELECT n FROM counts LIMIT 1;`)).toEqual(['2', 'Limit Reached'])
-    expect((await sql.execute(`${FLINK} SHOW VIEWS;`)).views).toEqual([{ name: 'known' }])
+    expect((await sql.execute(`${FLINK} SHOW VIEWS;`)).views).toEqual([
+      { name: 'known', sources: ['o'], statement: "CREATE VIEW known AS SELECT * FROM o WHERE k <> 'x';" },
+    ])
     expect((await sql.execute(`${FLINK} DESCRIBE r EXTENDED;`)).sourceDescription.type).toBe('TABLE')
     expect(
       (await sql.execute(`${FLINK} EXPLAIN SELECT * FROM known ORDER BY ts;`)).queryDescription.executionPlan,

@@ -73,6 +73,7 @@ class StatementParser {
     if (tokens.acceptOne('SHOW', 'LIST')) return this.#show()
     if (tokens.accept('DESCRIBE')) return this.#describe()
     if (tokens.accept('EXPLAIN')) return this.#explain()
+    if (tokens.accept('PREVIEW')) return { kind: 'preview', request: tokens.string('a script in JSON') }
     if (tokens.accept('PRINT')) return this.#print()
     if (tokens.accept('ASSERT')) return this.#assert()
     if (tokens.accept('SET'))

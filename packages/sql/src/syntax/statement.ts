@@ -83,6 +83,7 @@ export type Statement = { readonly position: Position } & (
       readonly interval: number
       readonly limit: number | undefined
     }
+  | { readonly kind: 'preview'; readonly request: string }
   | { readonly kind: 'explainQuery'; readonly queryId: string }
   | { readonly kind: 'explainStatement'; readonly statement: Statement; readonly text: string }
   | { readonly kind: 'describeSource'; readonly name: string; readonly isExtended: boolean }

@@ -50,15 +50,16 @@ export class CommandExecutor {
     this.#parts = parts
   }
 
-  /** Checks a statement on a sandbox, and returns the catalog that it would leave. */
+  /** Checks a statement on a sandbox, and returns its message and the catalog that it would leave. */
   async rehearse(
     statement: CommandStatement,
     text: string,
     planning: Planning & { readonly cluster: ClusterSandbox },
-  ): Promise<Catalog> {
+  ): Promise<{ readonly catalog: Catalog; readonly message: string }> {
     const prepared = await this.#prepare(statement, text, planning)
     await applyEffects(prepared, planning.cluster)
-    return prepared.command === undefined ? planning.catalog : planning.catalog.apply(prepared.command)
+    const { command, message } = prepared
+    return { catalog: command === undefined ? planning.catalog : planning.catalog.apply(command), message }
   }
 
   /** `sequence` replaces the number that ends the id of a new query. */
@@ -117,7 +118,7 @@ export class CommandExecutor {
     { session, catalog, cluster, sequence }: Planning,
   ): Promise<PreparedCommand> {
     const { context } = this.#parts
-    if (context.hasLogins) await this.#authorizeSchemas(statement, session.caller)
+    if (context.hasLogins) await this.authorizeSchemas(statement, session.caller)
     const planContext = session.toPlanContext(context, catalog, sequence)
     const prepared = await prepareCommand(statement, session.substitute(text), planContext, cluster)
     if (prepared.command === undefined) return prepared
@@ -157,7 +158,7 @@ export class CommandExecutor {
   }
 
   /** Checks the schemas that a statement names before it is planned, because the planner's errors show their fields. */
-  async #authorizeSchemas(statement: CommandStatement, caller: SqlCaller): Promise<void> {
+  async authorizeSchemas(statement: CommandStatement, caller: SqlCaller): Promise<void> {
     const { permissions, registry } = this.#parts.context
     if (statement.kind !== 'createSource' && statement.kind !== 'createAs') return
     const properties = new Properties(statement.properties, SOURCE_PROPERTIES, statement.position)

@@ -101,7 +101,12 @@ export function describeFunction(functions: FunctionCatalog, wanted: string): En
 }
 
 export function listViews({ views }: Catalog): Entity {
-  return { '@type': 'views', views: [...views.keys()].sort().map((name) => ({ name })) }
+  return {
+    '@type': 'views',
+    views: [...views.keys()]
+      .sort()
+      .map((name) => ({ name, statement: views.get(name)!.statement, sources: views.get(name)!.sources })),
+  }
 }
 
 export function listTypes({ types }: Catalog): Entity {

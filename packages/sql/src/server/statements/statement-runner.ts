@@ -31,6 +31,7 @@ import {
   listViews,
   sourcesOf,
 } from './listings.ts'
+import { previewScript } from './preview.ts'
 import { insertValues, planValues } from './row-inserter.ts'
 import { Session, type SqlRequest } from './session.ts'
 import { TopicDeletions } from './topic-deletions.ts'
@@ -122,12 +123,9 @@ export class StatementRunner {
         if (statement.kind === 'insertValues' || statement.kind === 'flinkValues')
           planValues(statement, { context, catalog, session })
         if (isCommandStatement(statement))
-          catalog = await this.#executor.rehearse(statement, source.text, {
-            session,
-            catalog,
-            cluster,
-            sequence: ++sequence,
-          })
+          catalog = (
+            await this.#executor.rehearse(statement, source.text, { session, catalog, cluster, sequence: ++sequence })
+          ).catalog
       } catch (error) {
         throw new StatementError(showTodaysForm(hideSuggestion(error, this.#parts.context), source), source.text)
       }
@@ -174,6 +172,8 @@ export class StatementRunner {
       }
       case 'showQueries':
         return this.#listQueries(statement.isExtended)
+      case 'preview':
+        return previewScript(statement.request, this.#parts, session.caller)
       case 'explainQuery':
         return { '@type': 'queryDescription', queryDescription: await this.#explainQuery(statement) }
       case 'explainStatement':
@@ -297,7 +297,7 @@ export class StatementRunner {
       statement.kind === 'flinkInsert' ||
       statement.kind === 'flinkTable'
     ) {
-      const after = await this.#executor.rehearse(statement, text, {
+      const { catalog: after } = await this.#executor.rehearse(statement, text, {
         session,
         catalog,
         cluster,

@@ -77,7 +77,7 @@ function findCreatedName(statement: Statement): string | undefined {
   return isNew ? statement.name : undefined
 }
 
-function listUsedNames(statement: Statement): string[] {
+export function listUsedNames(statement: Statement): string[] {
   return [
     ...('query' in statement ? listSourceNames(statement.query, []) : []),
     ...(statement.kind === 'dropView' ? [statement.name] : []),

@@ -1,0 +1,165 @@
+/** `PREVIEW` tells `ottla plan` what each statement of a script uses and would change. It runs none of them. */
+import { messageOf, nextTurn } from '@ottla/platform'
+import type { SchemaText } from '@ottla/serdes'
+import type { Catalog } from '../../catalog/catalog.ts'
+import { formatColumns } from '../../catalog/source.ts'
+import { ClusterSandbox } from '../../engine/cluster.ts'
+import { isCommandStatement, planColumns } from '../../engine/prepare.ts'
+import { SqlError } from '../../errors.ts'
+import { FORMATS } from '../../formats/formats.ts'
+import { findLatest } from '../../formats/registry-schemas.ts'
+import type { PlanContext } from '../../plan/context.ts'
+import { Properties, SOURCE_PROPERTIES } from '../../plan/properties.ts'
+import { readDeclaredFormat, readTopic } from '../../plan/source-definition.ts'
+import { showTodaysForm } from '../../syntax/older-forms.ts'
+import { splitStatements } from '../../syntax/split.ts'
+import type { StatementOf } from '../../syntax/statement.ts'
+import type { SqlCaller } from '../cluster/caller.ts'
+import { KafkaCluster } from '../cluster/kafka-cluster.ts'
+import { ServiceError } from '../service-error.ts'
+import { CommandExecutor } from './command-executor.ts'
+import type { Entity } from './entity.ts'
+import { Session } from './session.ts'
+import type { StatementParts } from './statement-runner.ts'
+import { hideSuggestion, listUsedNames, requireVisible } from './visibility.ts'
+
+interface Script {
+  /** Each text is one statement after its own SET statements. One that has run is tried only if it can be replaced. */
+  readonly statements: readonly { readonly text: string; readonly hasRun?: boolean }[]
+  /** The topics and schemas that will exist when the script runs. */
+  readonly topics: readonly { readonly name: string; readonly partitions?: number }[]
+  readonly schemas: readonly (SchemaText & { readonly subject: string })[]
+}
+
+interface Preview {
+  /** The streams and tables that it reads or inserts into. */
+  sources: string[]
+  topic?: string | undefined
+  /** The subjects from which it takes its columns. */
+  subjects: string[]
+  /** Whether its topic or one of these subjects does not exist yet. */
+  lacksInput?: boolean
+  columns?: { readonly from: string; readonly to: string }
+  warnings: string[]
+  problem?: string
+}
+
+export async function previewScript(json: string, parts: StatementParts, caller: SqlCaller): Promise<Entity> {
+  const script = parseScript(json, parts.context.settings.get('ksql.server.request.max.statements'))
+  const previewer = new Previewer(parts, caller)
+  await previewer.assume(script)
+  const previews: Preview[] = []
+  for (const statement of script.statements) {
+    previews.push(await previewer.preview(statement))
+    await nextTurn(parts.context.client.clock)
+  }
+  return { '@type': 'preview', previews }
+}
+
+function parseScript(json: string, countMax: number): Script {
+  let script: Script
+  try {
+    script = JSON.parse(json)
+    const texts = [
+      ...script.statements.map(({ text }) => text),
+      ...script.topics.map(({ name }) => name),
+      ...script.schemas.flatMap(({ subject, schema, references = [] }) => [
+        subject,
+        schema,
+        ...references.map((one) => one.subject),
+      ]),
+    ]
+    if (texts.some((text) => typeof text !== 'string')) throw new TypeError('a name or a text is not a string')
+  } catch (cause) {
+    throw new SqlError('invalid-literal', `PREVIEW needs lists of statements, topics and schemas: ${messageOf(cause)}.`)
+  }
+  if (script.statements.length <= countMax) return script
+  throw new SqlError('limit-exceeded', `The script has more than ksql.server.request.max.statements (${countMax}).`)
+}
+
+class Previewer {
+  readonly #parts: StatementParts
+  readonly #caller: SqlCaller
+  readonly #cluster: ClusterSandbox
+  #catalog: Catalog
+  #sequence: number
+
+  constructor(parts: StatementParts, caller: SqlCaller) {
+    this.#parts = parts
+    this.#caller = caller
+    this.#cluster = new ClusterSandbox(new KafkaCluster(parts.context, caller))
+    this.#catalog = parts.commands.state.catalog
+    this.#sequence = parts.commands.state.lastOffset
+  }
+
+  async assume({ topics, schemas }: Script): Promise<void> {
+    for (const { name, partitions } of topics)
+      await this.#cluster.createTopic({ name, partitions: Number(partitions) || 1, replicas: undefined, configs: {} })
+    for (const { subject, ...text } of schemas) {
+      // The server reads the references with its own login, and the columns would show their fields.
+      for (const reference of text.references ?? [])
+        if (!(await this.#parts.context.permissions.allowsSubject(this.#caller, reference.subject)))
+          throw new ServiceError('deniedByKafka', `This user may not read the subject ${reference.subject}.`)
+      this.#cluster.plannedSchemas.set(subject, text)
+    }
+  }
+
+  async preview({ text, hasRun }: Script['statements'][number]): Promise<Preview> {
+    const { context } = this.#parts
+    const [caller, catalog, cluster] = [this.#caller, this.#catalog, this.#cluster]
+    const session = new Session(context.settings, caller, {})
+    const executor = new CommandExecutor(this.#parts)
+    const preview: Preview = { sources: [], subjects: [], warnings: [] }
+    for (const source of splitStatements(text)) {
+      try {
+        const statement = session.parse(source, catalog)
+        if (session.apply(statement) || !isCommandStatement(statement)) continue
+        await requireVisible(statement, catalog, context, caller)
+        if (context.hasLogins) await executor.authorizeSchemas(statement, caller)
+        const name = 'name' in statement ? statement.name : ''
+        const old = catalog.sources.get(name)
+        const planContext = session.toPlanContext(context, catalog)
+        preview.sources = [...listUsedNames(statement), ...('reads' in statement ? statement.reads : [])].filter(
+          (one) => one !== name,
+        )
+        preview.topic = old?.topic
+        if (statement.kind === 'createSource') Object.assign(preview, await this.#findInput(statement, planContext))
+        if (old !== undefined && (statement.kind === 'createSource' || statement.kind === 'createAs')) {
+          const [from, to] = [old.columns, await planColumns(statement, source.text, planContext, cluster)].map(
+            formatColumns,
+          )
+          if (from !== to) preview.columns = { from: from!, to: to! }
+        }
+        if (hasRun && preview.columns === undefined && statement.kind !== 'createSource') break
+        const after = await executor.rehearse(statement, source.text, {
+          session,
+          catalog,
+          cluster,
+          sequence: ++this.#sequence,
+        })
+        this.#catalog = after.catalog
+        preview.topic = after.catalog.sources.get(name)?.topic
+        preview.warnings = after.message.split('. Warning: ').slice(1)
+      } catch (error) {
+        preview.problem = messageOf(showTodaysForm(hideSuggestion(error, context), source))
+      }
+      break
+    }
+    return preview
+  }
+
+  async #findInput(statement: StatementOf<'createSource'>, context: PlanContext): Promise<Partial<Preview>> {
+    const { registry, plannedSchemas } = this.#cluster
+    const properties = new Properties(statement.properties, SOURCE_PROPERTIES, statement.position)
+    const topic = readTopic(properties)
+    const subjects = (['key', 'value'] as const).flatMap((part) => {
+      const [{ name, schemaId }, isInferred] = readDeclaredFormat(part, statement, properties, context)
+      return isInferred && FORMATS[name].usesRegistry && schemaId === undefined ? `${topic}-${part}` : []
+    })
+    let lacksInput = (await this.#cluster.describeTopic(topic)) === undefined
+    // A stream can do without a key.
+    for (const subject of subjects.filter((one) => statement.type === 'TABLE' || one.endsWith('-value')))
+      lacksInput ||= registry !== undefined && !plannedSchemas.has(subject) && !(await findLatest(registry, subject))
+    return { topic, subjects, lacksInput }
+  }
+}
