@@ -2,6 +2,7 @@ import { withLoginSources } from '@ottla/app-kit/registry-settings'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { ConnectionError } from '@ottla/client/connection'
 import { type RegistryClient, RegistryClientError, serdeOptions } from '@ottla/serdes'
+import { findBrokerLogin } from '../connection/broker-login.ts'
 import { InputError, UsageError } from '../errors/report.ts'
 import type { RegistryAccess } from './registry-option.ts'
 
@@ -25,9 +26,12 @@ export async function withRegistry<T>(
 export function openRegistry({ registry, commandConfig }: RegistryAccess, retries = 0): RegistryClient {
   try {
     const settings = commandConfig === undefined ? new Map<string, string>() : readSettingsFile(commandConfig).entries
+    const url = registry ?? settings.get('schema.registry.url')
+    const hasLogin = [...settings.keys()].some((name) => /^(schema\.registry\.)?(basic|bearer)\.auth\./.test(name))
+    const login = hasLogin || url === undefined ? undefined : findBrokerLogin(commandConfig, url)
     return serdeOptions({
       'schema.registry.url': LOCAL_REGISTRY,
-      ...withLoginSources(settings),
+      ...withLoginSources(login === undefined ? settings : new Map(settings).set('basic.auth.user.info', login)),
       ...(registry !== null && { 'schema.registry.url': registry }),
       'max.retries': retries,
     }).registry
