@@ -1711,6 +1711,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/java-compat':
+        specifier: workspace:*
+        version: link:../java-compat
       '@ottla/placement':
         specifier: workspace:*
         version: link:../placement

@@ -2,7 +2,7 @@ import type { PlanSummary } from '@ottla/operations/apply'
 import { printable } from '../output/printable.ts'
 
 const SIGNS = { create: '+', update: '~', delete: '-' }
-const RISK_LABELS = { 'data-loss': 'can lose data', 'key-moves': 'moves keys' }
+const RISK_LABELS = { 'data-loss': 'can lose data', 'key-moves': 'moves keys', 'wider-access': 'widens access' }
 
 /** Formats the changes of a plan, with one line for each resource and each of its differences. */
 export function formatPlan({ changes, undeclared, problems }: PlanSummary): string {

@@ -140,12 +140,13 @@ test('each risk needs its own flag, and a second apply changes nothing', async (
 })
 
 test('a failed apply can be repeated', async () => {
-  const stream = (column: string) =>
-    `topics: { late: }\nsql:\n  - CREATE STREAM late (a INT) WITH (KAFKA_TOPIC='late', VALUE_FORMAT='JSON')\n  - CREATE STREAM later AS SELECT ${column} FROM late`
-  expect((await run('apply', stream('b'), '--yes')).err).toMatch(
+  // An ASSERT is checked only when it is applied.
+  const stream = (topic: string) =>
+    `topics: { late: }\nsql:\n  - CREATE STREAM late (a INT) WITH (KAFKA_TOPIC='late', VALUE_FORMAT='JSON')\n  - ASSERT TOPIC '${topic}' TIMEOUT 1 MILLISECOND; CREATE STREAM later AS SELECT a FROM late`
+  expect((await run('apply', stream('absent'), '--yes')).err).toMatch(
     /next.yaml:4: cannot create sql LATER.*2 of 3 changes were applied/s,
   )
-  expect(await run('apply', stream('a'), '--yes')).toMatchObject({
+  expect(await run('apply', stream('late'), '--yes')).toMatchObject({
     code: 0,
     out: '+ sql LATER\n1 to create, 0 to update, 0 to delete\n',
   })
@@ -189,15 +190,15 @@ test('a table that was rebuilt and swapped matches the file under its new name',
   expect((await ottla(kafka, 'plan', '--current')).out).toContain('CREATE TABLE `SWAP_OUT` AS SELECT k, MAX(n)')
 }, 60_000)
 
-test("--prune keeps what Flink's dialect has created, and --current reports that it is left out", async () => {
+test("--prune keeps Flink's dialect unless the files use it, and --current prints it", async () => {
   await kafka.sql.execute(`SET 'ksql.dialect'='flink';
     CREATE TABLE flink_a (id STRING) WITH ('connector'='kafka', 'topic'='flink.a', 'format'='json');
     CREATE TABLE flink_b WITH ('connector'='kafka', 'topic'='flink.b', 'format'='json') AS SELECT id FROM flink_a;
     INSERT INTO flink_b SELECT id FROM flink_a;`)
   expect(await run('plan', 'prefixes: [flink]', '--prune')).toMatchObject(UNCHANGED)
-  const { out, err } = await ottla(kafka, 'plan', '--current')
-  expect(out).not.toContain('flink_')
-  expect(err).toMatch(/Flink's dialect is left out: flink_a, flink_b, INSERTQUERY_\d+/)
+  const { out } = await ottla(kafka, 'plan', '--current')
+  expect(out).toContain('INSERT INTO flink_b')
+  expect(await run('plan', out)).toMatchObject(UNCHANGED)
 }, 60_000)
 
 test('--prune keeps the dead letter topic of a query', async () => {
@@ -218,9 +219,10 @@ test('--prune deletes only within the prefixes, and keeps internal topics and th
   )
   const nothing = 'prefixes: [shop, _, connect]'
   expect(await run('apply', nothing, '--prune', '--yes')).toMatchObject({ code: 1 })
-  expect(await run('apply', nothing, '--prune', '--yes', '--allow-data-loss')).toMatchObject({ code: 0 })
+  const pruned = await run('apply', nothing, '--prune', '--yes', '--allow-data-loss')
+  expect(pruned.code, pruned.out + pruned.err).toBe(0)
   expect(await run('plan', nothing, '--prune')).toMatchObject(UNCHANGED)
-  expect((await ottla(kafka, 'plan', '--current')).out).not.toContain('shop')
+  expect((await ottla(kafka, 'plan', '--current')).out.match(/shop.*/g)).toEqual(['shop-app-counts-changelog:'])
   const { out } = await runOttla('topics', 'list', '-b', kafka.bootstrapServers)
   for (const name of ['other', 'shop-app-counts-changelog', 'connect-configs', '_schemas']) expect(out).toContain(name)
 }, 60_000)

@@ -29,6 +29,7 @@ export interface ApplyFlags extends ServiceFlags, PlanOptions {
   readonly yes?: boolean
   readonly allowDataLoss?: boolean
   readonly allowKeyMoves?: boolean
+  readonly allowWiderAccess?: boolean
 }
 
 /** Runs `ottla plan`. */
@@ -48,7 +49,11 @@ export function runApply(files: readonly string[], flags: ApplyFlags): Promise<v
   return withPlan(files, flags, async ({ changes }, apply) => {
     if (changes.length === 0) return
     const risks = new Set(changes.flatMap((change) => change.risks.map(({ type }) => type)))
-    const allowed = { 'data-loss': flags.allowDataLoss, 'key-moves': flags.allowKeyMoves }
+    const allowed = {
+      'data-loss': flags.allowDataLoss,
+      'key-moves': flags.allowKeyMoves,
+      'wider-access': flags.allowWiderAccess,
+    }
     const missing = [...risks].filter((type) => !allowed[type]).map((type) => `--allow-${type}`)
     if (missing.length > 0 && !willAsk(flags))
       throw new InputError(

@@ -22,6 +22,7 @@ export function applyCommand(): Command {
     .option(...YES_OPTION)
     .option('--allow-data-loss', 'with --yes, allow changes that can lose data, such as shorter retention')
     .option('--allow-key-moves', 'with --yes, allow more partitions or other defaults of a connector, which move keys')
+    .option('--allow-wider-access', 'with --yes, allow deletions that give more access, such as that of a deny rule')
     .addHelpText(
       'after',
       '\nExamples:\n  ottla apply kafka.yaml\n  ottla apply kafka/ --var REPLICAS=3 --profile prod --yes',
@@ -38,7 +39,7 @@ function commandWithFiles(name: string, description: string): Command {
     .addOption(registryOption())
     .option('--connect-url <url>', 'the URL of a Connect worker')
     .option('--sql-url <url>', 'the URL of a SQL server')
-    .option('--user <user:password>', 'the login for Connect and the SQL server')
+    .option('--user <user:password>', "the login for Connect and the SQL server, if it is not the brokers'")
     .option('--token <token>', 'a bearer token instead')
     .option(
       '--var <NAME=value>',

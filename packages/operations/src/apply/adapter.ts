@@ -36,7 +36,7 @@ export interface Difference {
 }
 
 export interface Risk {
-  readonly type: 'data-loss' | 'key-moves'
+  readonly type: 'data-loss' | 'key-moves' | 'wider-access'
   readonly reason: string
 }
 
@@ -44,11 +44,11 @@ export interface Risk {
 export interface Step<Work = unknown> {
   readonly action: 'create' | 'update' | 'delete'
   readonly name: string
+  /** The name to print, if `name` has a value from the environment. */
+  readonly label?: string
   readonly at?: Place
   readonly differences: readonly Difference[]
   readonly risks?: readonly Risk[]
-  /** Moves a source connector before the SQL statements, which may read its topics. */
-  readonly feedsSql?: boolean
   readonly work: Work
 }
 
@@ -59,8 +59,8 @@ export interface Findings {
 }
 
 export interface CheckContext extends Findings {
-  /** The topics that the plan creates, or for which it registers a schema. */
-  readonly plannedTopics: ReadonlySet<string>
+  /** Whether a connector or a query writes the topic, and so creates it and its schemas. */
+  hasWriter(topic: string): boolean
   /** Records that a step depends on a planned resource, so that only applying it can check it. */
   defer(step: Step): void
 }
@@ -70,29 +70,51 @@ export interface Undeclared<Work> {
   readonly step: Step<Work>
   /** The names of which one must start with a declared prefix. */
   readonly names: readonly string[]
-  /** The topic to which it belongs. It is kept as long as that topic is declared or in use. */
-  readonly topic?: string | undefined
+  /** The reason why a prune keeps it, although it is within the prefixes. */
+  readonly keptBecause?: string | undefined
 }
+
+/** Names another resource, or all of a kind that `matches` selects. */
+export interface Link {
+  readonly kind: ResourceKind
+  readonly name: string
+  readonly matches?: (name: string) => boolean
+  /** Set if the use is only possible. It says why it is not known. */
+  readonly doubt?: string
+}
+
+/** What a resource uses once the files are applied. */
+export interface Uses {
+  readonly name: string
+  readonly reads?: readonly Link[]
+  readonly writes?: readonly Link[]
+  /** It stays as long as this resource does. */
+  readonly partOf?: Link | undefined
+}
+
+/** The state of each kind of resource that was read. */
+export type Snapshot = ReadonlyMap<ResourceKind, unknown>
 
 /** How much of the cluster to read: the declared resources, also the names of all others, or everything. */
 export type Depth = 'declared' | 'names' | 'all'
 
-/** Everything that is specific to one kind of resource. `plan`, `undeclared`, `topicsInUse` and `describe` are pure. */
+/** Everything that is specific to one kind of resource. `plan`, `undeclared`, `uses` and `describe` are pure. */
 export interface Adapter<State = unknown, Work = unknown> {
   readonly kind: ResourceKind
   readonly section: 'topics' | 'schemas' | 'users' | 'acls' | 'quotas' | 'sql' | 'connectors'
   readonly service: keyof Services
-  read(services: Services, declaration: Declaration, depth: Depth): Promise<State>
+  /** `earlier` has the states of the kinds that were read before. */
+  read(services: Services, declaration: Declaration, depth: Depth, earlier?: Snapshot): Promise<State>
   plan(declaration: Declaration, state: State, options: PlanOptions, findings: Findings): Step<Work>[]
   undeclared(declaration: Declaration, state: State): Undeclared<Work>[]
-  /** Lists the topics that the resources use, apart from the resources that are being deleted. */
-  topicsInUse?(declaration: Declaration, state: State, deleted: ReadonlySet<string>): string[]
+  /** Lists the declared and the existing resources as the nodes of the graph. */
+  uses?(declaration: Declaration, state: State): Uses[]
   /** Asks the servers whether they would accept the steps, without changing anything. */
   check?(services: Services, steps: readonly Step<Work>[], context: CheckContext): Promise<void>
   /** Applies steps of one action, and reports the outcome of each. May stop after a failure. */
   apply(services: Services, steps: readonly Step<Work>[], report: Report): Promise<void>
   /** Returns the state as a section of a file. */
-  describe(state: State, findings: Findings): KafkaFile
+  describe(state: State, findings: Findings, nameVariable: typeof variableFor): KafkaFile
 }
 
 export type Report = (step: Step, error?: unknown) => void
@@ -146,4 +168,24 @@ export function variableFor(owner: string, setting: string): string {
     .toUpperCase()
     .replace(/[^A-Z0-9]/g, '_')
     .replace(/^\d/, '_$&')
+}
+
+/** Warns of settings that the files leave out and that therefore stay, although a new resource would not have them. */
+export function warnOfLeftovers(
+  findings: Findings,
+  at: Place,
+  resource: string,
+  settings: readonly string[],
+  advice: string,
+): void {
+  if (settings.length > 0)
+    findings.warn(at, `${resource} keeps ${settings.join(', ')}, which the files leave out; ${advice}`)
+}
+
+/** Whether a server has rejected a request because the user lacks a permission. */
+export function isForbidden(error: unknown): boolean {
+  if (!(error instanceof Error)) return false
+  const { errorName, code, status } = error as { errorName?: string; code?: unknown; status?: unknown }
+  const isRejected = [code, status].some((one) => /^403(\d\d)?$/.test(String(one)))
+  return isRejected || errorName?.endsWith('AUTHORIZATION_FAILED') || isForbidden(error.cause)
 }

@@ -23,11 +23,11 @@ export async function applyChanges(services: Services, plan: Plan): Promise<void
       steps[index]?.adapter === adapter && (steps[index].step.action === 'delete') === (first.action === 'delete')
     const batch: Step[] = []
     while (isAlike(next)) batch.push(steps[next++]!.step)
-    await adapter.apply(services, batch, ({ at, action, name }, error) => {
+    await adapter.apply(services, batch, ({ at, action, name, label = name }, error) => {
       if (error === undefined) appliedCount += 1
       else if (failures.length < FAILURES_SHOWN_MAX)
         failures.push(
-          `${at ? `${at()}: ` : ''}${declaration.redact(`cannot ${action} ${adapter.kind} ${name}: ${messageOf(error)}`)}`,
+          `${at ? `${at()}: ` : ''}${declaration.redact(`cannot ${action} ${adapter.kind} ${label}: ${messageOf(error)}`)}`,
         )
     })
     if (failures.length === 0 && adapter.service === 'client') await untilVisible(services, plan, adapter, batch)

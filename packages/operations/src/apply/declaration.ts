@@ -20,6 +20,7 @@ export interface DeclaredVersion {
 export interface DeclaredSubject {
   readonly at: Place
   readonly compatibility: string | undefined
+  readonly compatibilityPolicy?: string | undefined
   /** Oldest first. */
   readonly versions: readonly DeclaredVersion[]
 }
@@ -44,9 +45,14 @@ export interface DeclaredConnector {
   readonly config: Readonly<Record<string, string>>
 }
 
+export type Dialect = 'ksqldb' | 'flink'
+
 export interface DeclaredStatement {
   readonly at: Place
   readonly text: string
+  /** The text with variables in place of the values from the environment. */
+  readonly shown: string
+  readonly dialect: Dialect
   /** The SET, UNSET and ASSERT statements that precede it in its script. */
   readonly prelude: readonly string[]
 }
@@ -68,6 +74,14 @@ export class Declaration {
   readonly warnings: string[] = []
   /** Variable names by their secret values. */
   readonly secrets = new Map<string, string>()
+
+  /** The written form of each `setting=value` that has a value from the environment. */
+  readonly templates = new Map<string, string>()
+
+  /** Whether a name is within the prefixes. */
+  owns(name: string): boolean {
+    return this.prefixes.some((prefix) => name.startsWith(prefix))
+  }
 
   /** Replaces each secret value in a string with its variable. */
   redact(text: string): string {

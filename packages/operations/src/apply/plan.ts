@@ -1,8 +1,10 @@
 import { InputError } from '@ottla/record-io'
 import type { Adapter, Findings, PlanOptions, ResourceKind, Services, Step } from './adapter.ts'
 import type { Declaration, Place } from './declaration.ts'
-import { topicOfSubject } from './kinds/schemas.ts'
-import { adapters, readSnapshot, type Snapshot } from './snapshot.ts'
+import { dependenciesFirst } from './dependency-order.ts'
+import { Graph, idOf } from './graph.ts'
+import { addSilentServers, planDeletions } from './prune.ts'
+import { adapters, readSnapshot } from './snapshot.ts'
 
 export interface PlannedStep {
   readonly adapter: Adapter
@@ -33,51 +35,33 @@ export async function preparePlan(
     throw new InputError(
       '--prune deletes only within declared prefixes; add a list such as prefixes: [shop.] to the file',
     )
-  const snapshot = await readSnapshot(services, declaration, options.prune || options.undeclared ? 'names' : 'declared')
-  const plan = planChanges(declaration, snapshot, options)
-  const changes = plan.steps.filter(({ step }) => step.action !== 'delete')
-  const topicOf = ({ adapter: { kind }, step: { action, name } }: PlannedStep) =>
-    kind === 'schema' ? (topicOfSubject(name) ?? []) : kind === 'topic' && action === 'create' ? name : []
-  const context = {
-    ...findingsOf(plan),
-    plannedTopics: new Set(changes.flatMap(topicOf)),
-    defer: (step: Step) => plan.deferred.add(step),
-  }
-  for (const adapter of adapters) {
-    const steps = changes.filter((one) => one.adapter === adapter).map(({ step }) => step)
-    if (steps.length > 0) await adapter.check?.(services, steps, context)
-  }
-  return plan
-}
-
-/** Compares the files with a snapshot. This is a pure function, and no other state exists. */
-export function planChanges(declaration: Declaration, snapshot: Snapshot, options: PlanOptions): Plan {
   const notes = { declaration, warnings: [...declaration.warnings], problems: [] }
+  const findings = findingsOf(notes)
+  const listsOthers = options.prune || options.undeclared
+  const snapshot = await readSnapshot(services, declaration, listsOthers ? 'names' : 'declared', notes.warnings)
   const read = adapters.filter(({ kind }) => snapshot.has(kind))
-  const changes = read.flatMap((adapter) =>
-    adapter
-      .plan(declaration, snapshot.get(adapter.kind), options, findingsOf(notes))
-      .map((step) => ({ adapter, step })),
-  )
-  const [deletions, undeclared]: [PlannedStep[], Plan['undeclared'][number][]] = [[], []]
-  const inUse = new Set([...declaration.topics.keys(), ...declaration.unmanaged])
-  // Users of topics come first in this order, so the topics that they keep are known in time.
-  for (const adapter of options.prune || options.undeclared ? read.toReversed() : []) {
-    const state = snapshot.get(adapter.kind)
-    const deleted = new Set<string>()
-    for (const { step, names, topic } of adapter.undeclared(declaration, state)) {
-      const isOwned = names.some((name) => declaration.prefixes.some((prefix) => name.startsWith(prefix)))
-      const isKept = (topic !== undefined && inUse.has(topic)) || names.some((name) => declaration.unmanaged.has(name))
-      if (options.prune && isOwned && !isKept) {
-        deletions.push({ adapter, step })
-        deleted.add(step.name)
-      } else if (options.undeclared) undeclared.push({ kind: adapter.kind, name: step.name })
-    }
-    for (const topic of adapter.topicsInUse?.(declaration, state, deleted) ?? []) inUse.add(topic)
+  const graph = new Graph()
+  for (const { kind, uses } of read)
+    for (const one of uses?.(declaration, snapshot.get(kind)) ?? []) graph.add({ ...one, kind })
+  const deferred = new Set<Step>()
+  const context = {
+    ...findings,
+    hasWriter: (topic: string) => graph.writersOf(topic).length > 0,
+    defer: (step: Step) => deferred.add(step),
   }
-  const rankOf = ({ adapter, step }: PlannedStep) => adapters.indexOf(adapter) - (step.feedsSql ? 1.5 : 0)
-  const steps = [...changes.sort((left, right) => rankOf(left) - rankOf(right)), ...deletions]
-  return { ...notes, options, steps, undeclared, deferred: new Set() }
+  const changes = new Map<string, PlannedStep>()
+  for (const adapter of read) {
+    const steps = adapter.plan(declaration, snapshot.get(adapter.kind), options, findings)
+    if (steps.length > 0) await adapter.check?.(services, steps, context)
+    for (const step of steps) changes.set(idOf({ kind: adapter.kind, name: step.name }), { adapter, step })
+  }
+  const steps = dependenciesFirst(changes.keys(), (id) => graph.dependenciesOf(id)).flatMap(
+    (id) => changes.get(id) ?? [],
+  )
+  if (!listsOthers) return { ...notes, options, steps, undeclared: [], deferred }
+  addSilentServers(graph, services, snapshot)
+  const { deletions, kept } = planDeletions(declaration, snapshot, graph, options, findings)
+  return { ...notes, options, steps: [...steps, ...deletions], undeclared: options.undeclared ? kept : [], deferred }
 }
 
 function findingsOf({
@@ -98,7 +82,7 @@ export function summarizePlan({ declaration, steps, deferred, undeclared, warnin
   const changes = steps.map(({ adapter: { kind }, step }) => ({
     action: step.action,
     kind,
-    name: kind === 'sql' ? declaration.redact(step.name) : step.name,
+    name: kind === 'sql' ? declaration.redact(step.label ?? step.name) : step.name,
     differences: step.differences.map(({ field, from, to }) =>
       kind === 'sql' || kind === 'connector'
         ? { field, from: redact(from), to: redact(to) }

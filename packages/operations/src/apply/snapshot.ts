@@ -1,6 +1,14 @@
 import { InputError } from '@ottla/record-io'
 import { stringify } from 'yaml'
-import type { Adapter, Depth, ResourceKind, Services } from './adapter.ts'
+import {
+  type Adapter,
+  type Depth,
+  isForbidden,
+  type ResourceKind,
+  type Services,
+  type Snapshot,
+  variableFor,
+} from './adapter.ts'
 import { Declaration } from './declaration.ts'
 import { acls } from './kinds/acls.ts'
 import { connectors } from './kinds/connectors.ts'
@@ -10,11 +18,8 @@ import { sql } from './kinds/sql.ts'
 import { topics } from './kinds/topics.ts'
 import { users } from './kinds/users.ts'
 
-/** In the order of their dependencies. ACLs follow topics, because a topic's first ACL can lock out the caller. */
+/** In the order of their changes, unless the graph needs another. ACLs follow topics, because a topic's first ACL can lock out the caller. */
 export const adapters: readonly Adapter[] = [topics, schemas, users, acls, quotas, sql, connectors]
-
-/** The state of each kind of resource that was read. */
-export type Snapshot = ReadonlyMap<ResourceKind, unknown>
 
 const SERVICE_NAMES = {
   client: 'a broker',
@@ -28,8 +33,13 @@ export function servicesNeededBy(declaration: Declaration): (keyof Services)[] {
   return adapters.filter(({ section }) => declaration[section].size > 0).map(({ service }) => service)
 }
 
-/** Reads the cluster. At the depth `declared`, the caller needs no permissions on kinds that the files do not have. */
-export async function readSnapshot(services: Services, declaration: Declaration, depth: Depth): Promise<Snapshot> {
+/** Reads the cluster. The caller needs no permissions on kinds that the files do not have. */
+export async function readSnapshot(
+  services: Services,
+  declaration: Declaration,
+  depth: Depth,
+  warnings: string[],
+): Promise<Snapshot> {
   const snapshot = new Map<ResourceKind, unknown>()
   for (const adapter of adapters) {
     const { kind, section, service } = adapter
@@ -38,7 +48,12 @@ export async function readSnapshot(services: Services, declaration: Declaration,
       if (first !== undefined)
         throw new InputError(`${first.at()}: this needs ${SERVICE_NAMES[service]}, but none was given`)
     } else if (first !== undefined || depth !== 'declared') {
-      snapshot.set(kind, await adapter.read(services, declaration, depth))
+      try {
+        snapshot.set(kind, await adapter.read(services, declaration, depth, snapshot))
+      } catch (error) {
+        if (first !== undefined || !isForbidden(error)) throw error
+        warnings.push(`the section ${section} is left out, because this user may not list it`)
+      }
     }
   }
   return snapshot
@@ -46,12 +61,22 @@ export async function readSnapshot(services: Services, declaration: Declaration,
 
 /** Returns the resources of a cluster in the format of the files, with variables in place of secrets. */
 export async function describeCurrent(services: Services) {
-  const snapshot = await readSnapshot(services, new Declaration(), 'all')
   const warnings: string[] = []
+  const snapshot = await readSnapshot(services, new Declaration(), 'all', warnings)
+  const variables = new Set<string>()
+  // The users shop-api and shop.api must not share a password.
+  const nameVariable = (owner: string, setting: string) => {
+    let name = variableFor(owner, setting)
+    for (let number = 2; variables.has(name); number++) name = variableFor(owner, `${setting}_${number}`)
+    variables.add(name)
+    return name
+  }
   const note = (_at: unknown, message: string) => warnings.push(message)
   const sections = adapters
     .filter(({ kind }) => snapshot.has(kind))
-    .flatMap((adapter) => Object.entries(adapter.describe(snapshot.get(adapter.kind), { problem: note, warn: note })))
+    .flatMap((adapter) =>
+      Object.entries(adapter.describe(snapshot.get(adapter.kind), { problem: note, warn: note }, nameVariable)),
+    )
   const file = Object.fromEntries(sections.filter(([, resources]) => Object.keys(resources ?? {}).length > 0))
   return { file, yaml: stringify(file, { lineWidth: 0, aliasDuplicateObjects: false }), warnings }
 }

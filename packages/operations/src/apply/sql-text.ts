@@ -1,9 +1,16 @@
 import { messageOf } from '@ottla/platform'
+import type { Dialect } from './declaration.ts'
 
-/** Matches a comment, a string, a quoted name, a number, a word or an operator. The server does the real parsing. */
-const TOKEN = /--.*|\/\*[\s\S]*?\*\/|'[^']*(?:''[^']*)*'|`[^`]*`|"[^"]*"|\d+\.\d+|[\w@]+|->|[<>!:]=|<>|=>|\|\||\S/g
+export const COMMENT_OR_QUOTE = /--.*|\/\*[\s\S]*?\*\/|'[^']*(?:''[^']*)*'|`[^`]*(?:``[^`]*)*`|"[^"]*(?:""[^"]*)*"/
+/** Also matches a variable, a number, a word or an operator. The server does the real parsing. */
+const TOKEN = new RegExp(
+  `${COMMENT_OR_QUOTE.source}|${/\$\{\w+\}|\d+\.\d+|[\w@]+|->|[<>!:]=|<>|=>|\|\||\S/.source}`,
+  'g',
+)
 
-const HEAD = /^(CREATE (?:OR REPLACE )?((?:SOURCE )?(?:STREAM|TABLE)|TYPE) (?:IF NOT EXISTS )?)/
+const HEAD = /^(CREATE (?:OR REPLACE )?(?:TEMPORARY )?((?:SOURCE )?(?:STREAM|TABLE)|TYPE|VIEW) (?:IF NOT EXISTS )?)/
+/** Each INSERT of a statement set becomes a query of its own, so the words around them mean nothing. */
+const STATEMENT_SET = /^(BEGIN\s+STATEMENT\s+SET$|END$|EXECUTE\s+(STATEMENT\s+SET\s+BEGIN\s+)?)/i
 
 function tokensOf(text: string): RegExpExecArray[] {
   return [...text.matchAll(TOKEN)].filter(([token]) => !/^(--|\/\*)/.test(token))
@@ -21,7 +28,8 @@ export function splitScript(script: string): { readonly text: string; readonly l
     } else if (start !== undefined) {
       line += script.slice(counted, start).split('\n').length - 1
       counted = start
-      statements.push({ text: `${script.slice(start, end)};`, line })
+      const text = script.slice(start, end).replace(STATEMENT_SET, '')
+      if (text !== '') statements.push({ text: `${text};`, line })
       start = undefined
     }
   }
@@ -33,10 +41,13 @@ export function isUnterminated(text: string): boolean {
   return tokensOf(text).some(({ 0: token, index }) => /^['"`]$/.test(token) || text.startsWith('/*', index))
 }
 
-/** Whether a statement sets a dialect other than ksqlDB's, which is the only one that `identify` understands. */
-export function setsOtherDialect(text: string): boolean {
-  const words = tokensOf(text).map(([token]) => token)
-  return /^SET 'ksql\.dialect' = (?!'\s*ksqldb\s*')/i.test(words.join(' '))
+/** Returns the dialect that a SET or UNSET selects. */
+export function readDialect(text: string): Dialect | undefined {
+  const words = tokensOf(text)
+    .map(([token]) => token)
+    .join(' ')
+  if (!/^(UN)?SET 'ksql\.dialect'/i.test(words)) return undefined
+  return /= '\s*flink\s*'/i.test(words) ? 'flink' : 'ksqldb'
 }
 
 /** Omits the position of a server's error, which is within the request and not within the file. */
@@ -49,7 +60,7 @@ export function quoteName(name: string): string {
 }
 
 export interface StatementIdentity {
-  readonly type: 'source' | 'type' | 'insert'
+  readonly type: 'source' | 'view' | 'type' | 'insert'
   /** The name of the stream, table or type that it creates or writes to. */
   readonly name: string
   /** The name in a plan. */
@@ -60,30 +71,38 @@ export interface StatementIdentity {
   readonly replacement: string
   /** Returns the statement with another name. */
   withName(name: string): string
-  /** Its strings and names, among which are the topics that it uses. */
+  /** Its strings and words, among which are all topics and views that it names. */
   readonly mentions: readonly string[]
 }
 
 /** Returns what a statement declares, or `undefined` if it declares nothing. */
-export function identify(text: string): StatementIdentity | undefined {
+export function identify(given: string, dialect: Dialect = 'ksqldb'): StatementIdentity | undefined {
+  const text = given.replace(STATEMENT_SET, '')
   const tokens = tokensOf(text).filter(([token]) => token !== ';')
   const words = tokens.map(([token]) => (/^['`"]/.test(token) ? token : token.toUpperCase()))
   const [, head = 'INSERT INTO ', object] = HEAD.exec(words.join(' ')) ?? []
   const position = head.split(' ').length - 1
   const isInsert = words[0] === 'INSERT' && words[1] === 'INTO' && words.includes('SELECT')
   if ((object === undefined && !isInsert) || position >= words.length) return undefined
-  const unquote = (word: string) => word.replace(/^['`"](.*)['`"]$/s, '$1')
-  const name = unquote(words[position]!)
-  const { 0: written, index } = tokens[position]!
-  const definition = [object ?? 'INSERT INTO', name, ...words.slice(position + 1)].join(' ')
+  const unquote = (word: string) =>
+    /^['`"]/.test(word) ? word.slice(1, -1).replaceAll(word[0]!.repeat(2), word[0]!) : word
+  // In Flink's dialect, a name keeps its case and may have dots.
+  const spelled = dialect === 'flink' ? tokens.map(([token]) => token) : words
+  let last = position
+  while (words[last + 1] === '.' && last + 2 < words.length) last += 2
+  const name = spelled
+    .slice(position, last + 1)
+    .map(unquote)
+    .join('')
+  const [index, end] = [tokens[position]!.index, tokens[last]!.index + tokens[last]![0].length]
+  const definition = [object ?? 'INSERT INTO', name, ...words.slice(last + 1)].join(' ')
   return {
-    type: isInsert ? 'insert' : object === 'TYPE' ? 'type' : 'source',
+    type: isInsert ? 'insert' : object === 'TYPE' ? 'type' : object === 'VIEW' ? 'view' : 'source',
     name,
     key: isInsert ? definition : object === 'TYPE' ? `TYPE ${name}` : name,
     definition,
     replacement: `CREATE OR REPLACE ${object} ${text.slice(index)}`,
-    withName: (other) =>
-      other === name ? text : text.slice(0, index) + quoteName(other) + text.slice(index + written.length),
-    mentions: [name, ...words.filter((word) => word.startsWith("'")).map(unquote)],
+    withName: (other) => (other === name ? text : text.slice(0, index) + quoteName(other) + text.slice(end)),
+    mentions: [...new Set([name, ...spelled.map(unquote)])],
   }
 }

@@ -6,10 +6,11 @@ import { expandUnits } from '../../configs/units.ts'
 import { parseAclHost } from '../../security/acl-hosts.ts'
 import { aclKey, aclResources, parseOperations, roleOperations, rulesOn } from '../../security/acl-rules.ts'
 import { parsePrincipal } from '../../security/principal.ts'
-import type { Declaration, Place } from '../declaration.ts'
-import { identify, isUnterminated, setsOtherDialect, splitScript } from '../sql-text.ts'
+import type { Declaration, Dialect, Place } from '../declaration.ts'
+import { identify, isUnterminated, readDialect, splitScript } from '../sql-text.ts'
 import type { KafkaFile } from './format.ts'
 import { attempt } from './source-document.ts'
+import type { Expanded } from './variables.ts'
 
 type Entry<Section extends keyof KafkaFile> =
   NonNullable<KafkaFile[Section]> extends infer All
@@ -116,20 +117,23 @@ export function declareConnector(
 export function declareScript(
   { sql }: Declaration,
   atLine: (line: number) => Place,
-  script: string,
+  script: Expanded,
   defaults?: string,
 ): void {
   const prelude = defaults === undefined ? [] : [`SET 'defaults'='${defaults}';`]
-  for (const { text, line } of splitScript(script)) {
+  const [statements, shownStatements] = [splitScript(script.value), splitScript(script.shown)]
+  let dialect: Dialect = 'ksqldb'
+  for (const [index, { text, line }] of statements.entries()) {
     const at = atLine(line)
     if (isUnterminated(text)) throw new InputError(`${at()}: a quote or a comment of this statement is not closed`)
-    if (setsOtherDialect(text))
-      throw new InputError(`${at()}: a file cannot have Flink's dialect; run that script with ottla sql --file`)
-    const name = identify(text)?.key
-    if (name !== undefined) declareOnce(sql, name, { at, text, prelude: [...prelude] })
+    dialect = readDialect(text) ?? dialect
+    const name = identify(text, dialect)?.key
+    // A variable outside quotes can hold whole statements.
+    const shown = shownStatements.length === statements.length ? shownStatements[index]!.text : ''
+    if (name !== undefined) declareOnce(sql, name, { at, text, shown, dialect, prelude: [...prelude] })
     else if (/^(SET|UNSET|ASSERT)\b/i.test(text)) prelude.push(text)
     else {
-      const allowed = 'CREATE STREAM, TABLE or TYPE, INSERT INTO ... SELECT, SET, UNSET and ASSERT'
+      const allowed = 'CREATE STREAM, TABLE, VIEW or TYPE, INSERT INTO ... SELECT, SET, UNSET and ASSERT'
       throw new InputError(`${at()}: this statement does not declare a resource; a file may have ${allowed}`)
     }
   }

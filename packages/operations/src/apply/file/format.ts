@@ -32,6 +32,10 @@ const LEVELS = ['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${lev
 const subject = z.strictObject({
   ...version,
   compatibility: z.enum([...LEVELS, 'NONE']).optional(),
+  compatibilityPolicy: z
+    .enum(['STRICT', 'LENIENT'])
+    .optional()
+    .describe('With LENIENT, a JSON Schema can gain optional properties.'),
   earlier: z.array(z.strictObject(version)).optional().describe('Earlier versions, oldest first.'),
 })
 

@@ -50,10 +50,6 @@ test.each([
     'k.yaml:2: a quote or a comment of this statement is not closed',
   ],
   ['topics:\n  a:\n    config:\n      retention.ms:', 'k.yaml:4: topics.a.config.retention.ms: a value is required'],
-  [
-    "sql:\n  - set /* as in Flink */ 'ksql.dialect' = 'Flink'; CREATE TABLE a (id STRING);",
-    "k.yaml:2: a file cannot have Flink's dialect",
-  ],
   ['# empty', 'there is no YAML or JSON document'],
   [strimzi('KafkaTopic', '  partitions: {{ .Values.n }}'), 'Helm template'],
   [strimzi('KafkaTopic', '  replica: 3'), 'k.yaml:5: unknown key replica; did you mean replicas?'],

@@ -42,7 +42,7 @@ export async function readDeclaration(
   if (sources.length === 0) throw new InputError(`${paths.join(', ')}: there is no YAML or JSON document`)
   const declaration = new Declaration()
   const defaults = new Map(sources.flatMap((one) => one.variables()))
-  const variables = new Variables({ ...environment, ...given }, defaults, declaration.secrets)
+  const variables = new Variables({ given, environment, defaults }, declaration)
   for (const source of sources) {
     if (source.peek(['kind']) === undefined) await new FileReader(disk, source, declaration, variables).read()
     else readKubernetes(source, declaration, variables)
@@ -107,19 +107,23 @@ class FileReader {
 
   async read(): Promise<void> {
     const [source, declaration, variables] = [this.#source, this.#declaration, this.#variables]
-    // A user's password is resolved later, because only a new user needs it.
-    const data = source.resolve((text, key) => (key === 'password' ? text : variables.expand(text, key)))
+    // A user's password is resolved later, because only a new user needs it. SQL has its own rules for quotes.
+    const data = source.resolve((text, key) =>
+      key === 'password' || key === 'sql[]' ? text : variables.expand(text, key),
+    )
     const file = source.check(fileFormat, data)
     for (const prefix of file.prefixes ?? []) declaration.prefixes.push(prefix)
     for (const [name, topic] of Object.entries(file.topics ?? {}))
       declareTopic(declaration, source.at(['topics', name]), name, topic)
-    for (const [name, { compatibility, earlier = [], ...last }] of Object.entries(file.schemas ?? {})) {
+    for (const [name, { compatibility, compatibilityPolicy, earlier = [], ...last }] of Object.entries(
+      file.schemas ?? {},
+    )) {
       const at = source.at(['schemas', name])
-      const hasSchema = Object.keys(last).length > 0 || compatibility === undefined
+      const hasSchema = Object.keys(last).length > 0 || (compatibility ?? compatibilityPolicy) === undefined
       const versions: DeclaredVersion[] = []
       for (const version of hasSchema ? [...earlier, last] : earlier)
         versions.push(await this.#readVersion(at, version))
-      declareOnce(declaration.schemas, name, { at, compatibility, versions })
+      declareOnce(declaration.schemas, name, { at, compatibility, compatibilityPolicy, versions })
     }
     for (const [name, user] of Object.entries(file.users ?? {})) {
       const at = source.at(['users', name])
@@ -155,12 +159,16 @@ class FileReader {
   }
 
   async #readScript(at: Place, entry: string, defaults: string | undefined): Promise<void> {
-    if (!/^[^\n;]*\.k?sql$/i.test(entry)) return declareScript(this.#declaration, () => at, entry, defaults)
-    const path = this.#beside(entry)
+    const inline = this.#variables.expandSql(entry, () => at)
+    if (!/^[^\n;]*\.k?sql$/i.test(inline.value)) return declareScript(this.#declaration, () => at, inline, defaults)
+    const path = this.#beside(attempt(at, () => this.#variables.expand(entry)))
     const atLine = (line: number) => () => `${path}:${line}`
-    const lines = (await readText(this.#disk, path, at)).split('\n')
-    const expanded = lines.map((line, index) => attempt(atLine(index + 1), () => this.#variables.expand(line)))
-    declareScript(this.#declaration, atLine, expanded.join('\n'), defaults)
+    declareScript(
+      this.#declaration,
+      atLine,
+      this.#variables.expandSql(await readText(this.#disk, path, at), atLine),
+      defaults,
+    )
   }
 
   #beside(path: string): string {

@@ -68,7 +68,9 @@ export class SourceDocument {
         if (node.value === null && node.source === '') node.value = undefined
         if (typeof node.value !== 'string') return
         if (node.value.includes('${')) {
-          const key = role === 'value' ? String((ancestors.at(-1) as { key: unknown }).key) : undefined
+          // An item of a list has the list's key, with brackets.
+          const keyAt = (index: number) => String((ancestors.at(index) as { key: unknown }).key)
+          const key = role === 'value' ? keyAt(-1) : typeof role === 'number' ? `${keyAt(-2)}[]` : undefined
           node.value = attempt(at, () => expand(node.value as string, key))
         }
         if (role !== 'key') return

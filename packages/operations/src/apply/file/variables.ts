@@ -1,5 +1,8 @@
 import { isSecretSetting } from '@ottla/platform'
 import { InputError } from '@ottla/record-io'
+import type { Declaration, Place } from '../declaration.ts'
+import { COMMENT_OR_QUOTE } from '../sql-text.ts'
+import { attempt } from './source-document.ts'
 
 /**
  * Matches `${NAME}`, `${NAME:-default}` and the escape `$${NAME}`. Only names in upper case are variables, because
@@ -8,34 +11,70 @@ import { InputError } from '@ottla/record-io'
 const VARIABLE = /\$(\$?)\{([A-Z_][A-Z0-9_]*)(?::-([^}]*))?\}/g
 const ONE_VARIABLE = new RegExp(`^${VARIABLE.source}$`)
 
+const SQL_PART = new RegExp(`${VARIABLE.source}|${COMMENT_OR_QUOTE.source}`, 'g')
+/** The servers' messages are searched for values. A shorter one, such as a port, would match unrelated words. */
+const REDACTED_LENGTH_MIN = 8
+
+interface Sources extends Readonly<Record<'given' | 'environment', Readonly<Record<string, string | undefined>>>> {
+  readonly defaults: ReadonlyMap<string, string>
+}
+
+export interface Expanded {
+  readonly value: string
+  /** The text to print, which keeps the variables of secrets and of the environment. */
+  readonly shown: string
+}
+
 /** Replaces variables, and remembers the values that are secret. */
 export class Variables {
   /** The names that the files have used so far. */
   readonly used = new Set<string>()
-  readonly #given: Readonly<Record<string, string | undefined>>
-  readonly #defaults: ReadonlyMap<string, string>
-  readonly #secrets: Map<string, string>
+  readonly #sources: Sources
+  readonly #declaration: Pick<Declaration, 'secrets' | 'templates'>
 
-  constructor(
-    given: Readonly<Record<string, string | undefined>>,
-    defaults: ReadonlyMap<string, string>,
-    secrets: Map<string, string>,
-  ) {
-    this.#given = given
-    this.#defaults = defaults
-    this.#secrets = secrets
+  constructor(sources: Sources, declaration: Pick<Declaration, 'secrets' | 'templates'>) {
+    this.#sources = sources
+    this.#declaration = declaration
   }
 
   /** `setting` is the name of the setting whose value this is. */
   expand(text: string, setting = ''): string {
-    return text.replace(VARIABLE, (whole, escaped: string, name: string, fallback: string | undefined, at: number) => {
-      if (escaped !== '') return whole.slice(1)
-      const value = this.#find(name, fallback)
-      if (value === undefined) throw new InputError(`the variable ${name} is not set, or is empty`)
-      const isSecret = isSecretSetting(setting) || isSecretSetting(`_${name}`, value) || endsInLogin(text.slice(0, at))
-      if (isSecret && value !== '' && value === this.#given[name]) this.#secrets.set(value, name)
-      return value
-    })
+    const { value, shown } = this.#replace(text, setting)
+    if (shown !== value) this.#declaration.templates.set(`${setting}=${value}`, shown)
+    return value
+  }
+
+  /** Expands a script, in which a value cannot end the string or the quoted name that it is in. */
+  expandSql(script: string, atLine: (line: number) => Place): Expanded {
+    const [value, shown] = (['value', 'shown'] as const).map((form) =>
+      script.replace(SQL_PART, (part, ...rest) => {
+        if (/^(--|\/\*)/.test(part)) return part
+        const at = () => atLine(script.slice(0, rest.at(-2)).split('\n').length)()
+        return attempt(at, () => this.#replace(part, '', /^['"`]/.exec(part)?.[0])[form])
+      }),
+    )
+    return { value: value!, shown: shown! }
+  }
+
+  #replace(text: string, setting: string, quote?: string): Expanded {
+    const { given, environment } = this.#sources
+    const [value, shown] = [false, true].map((isShown) =>
+      text.replace(VARIABLE, (whole, escaped: string, name: string, fallback: string | undefined, at: number) => {
+        if (escaped !== '') return whole.slice(1)
+        const found = this.#find(name, undefined)
+        // A default in the text is already written for its place.
+        if (found === undefined && fallback !== undefined) return fallback
+        if (found === undefined) throw new InputError(`the variable ${name} is not set, or is empty`)
+        const written = quote === undefined ? found : found.replaceAll(quote, quote + quote)
+        const isSecret =
+          isSecretSetting(setting) || isSecretSetting(`_${name}`, found) || endsInLogin(text.slice(0, at))
+        const isHidden = given[name] === undefined ? Boolean(environment[name]) : isSecret && given[name] !== ''
+        if (isHidden && (isSecret || found.length >= REDACTED_LENGTH_MIN))
+          for (const form of [found, written]) this.#declaration.secrets.set(form, name)
+        return isHidden && isShown ? `\${${name}}` : written
+      }),
+    )
+    return { value: value!, shown: shown! }
   }
 
   /** Resolves a password, which must be one variable. That variable need not be set. */
@@ -49,7 +88,8 @@ export class Variables {
   /** An empty value counts as unset, because CI systems pass a missing secret as an empty string. */
   #find(name: string, fallback: string | undefined): string | undefined {
     this.used.add(name)
-    return this.#given[name] || (this.#defaults.get(name) ?? fallback)
+    const { given, environment, defaults } = this.#sources
+    return (given[name] ?? environment[name]) || (defaults.get(name) ?? fallback)
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Acl, KafkaError } from '@ottla/client'
+import { type Acl, type Client, KafkaError } from '@ottla/client'
 import { messageOf } from '@ottla/platform'
 import { requireEnforcedRanges } from '../../security/acl-hosts.ts'
 import { aclKey, distinctAcls, operationsOn } from '../../security/acl-rules.ts'
@@ -13,20 +13,29 @@ const FILE_KEYS = {
   user: 'userPrincipal',
 }
 
-/** The state is `undefined` if the cluster has no authorizer. */
-export const acls: Adapter<readonly Acl[] | undefined, Acl> = {
+interface AclsState {
+  /** Undefined if the cluster has no authorizer. */
+  readonly rules: readonly Acl[] | undefined
+  /** Whether everybody may use a resource without ACLs, or the brokers do not tell. */
+  readonly mayBeOpen: boolean
+}
+
+const OPEN_SETTING = 'allow.everyone.if.no.acl.found'
+
+export const acls: Adapter<AclsState, Acl> = {
   kind: 'acl',
   section: 'acls',
   service: 'client',
 
-  read({ client }) {
-    return client.admin.acls.list().then(distinctAcls, (error: unknown) => {
+  async read({ client }, _declaration, depth) {
+    const rules = await client.admin.acls.list().then(distinctAcls, (error: unknown) => {
       if (error instanceof KafkaError && error.errorName === 'SECURITY_DISABLED') return undefined
       throw error
     })
+    return { rules, mayBeOpen: rules !== undefined && depth === 'names' && (await readOpenness(client)) }
   },
 
-  plan(declaration, state, { dev, prune }, findings) {
+  plan(declaration, { rules: state }, { dev, prune }, findings) {
     const declared = [...declaration.acls.values()]
     if (state === undefined) {
       if (declared.length === 0) return []
@@ -45,16 +54,23 @@ export const acls: Adapter<readonly Acl[] | undefined, Acl> = {
       .map(({ at, acl }) => ({ action: 'create', name: nameOf(acl), at, differences: [], work: acl }))
   },
 
-  undeclared(declaration, state = []) {
-    return state
-      .filter(
-        (acl) =>
-          !declaration.acls.has(aclKey(acl)) && !declaration.unmanaged.has(acl.principal.replace(/^User:(CN=)?/, '')),
-      )
-      .map((acl) => ({
-        step: deletionOf(nameOf(acl), acl),
-        names: ownersOf(acl),
-      }))
+  undeclared(declaration, { rules = [], mayBeOpen }) {
+    const isUndeclared = (acl: Acl) =>
+      !declaration.acls.has(aclKey(acl)) && !declaration.unmanaged.has(acl.principal.replace(/^User:(CN=)?/, ''))
+    const isPruned = (acl: Acl) => isUndeclared(acl) && ownersOf(acl).some((name) => declaration.owns(name))
+    const staying = [...rules.filter((acl) => !isPruned(acl)), ...[...declaration.acls.values()].map(({ acl }) => acl)]
+    const findWidening = (acl: Acl) => {
+      if (acl.permission === 'deny') return [`${acl.principal} gets whatever other ACLs allow`]
+      const isLast = mayBeOpen && isPruned(acl) && !staying.some((other) => covers(other, acl))
+      return isLast ? [`no ACL remains, so everybody has access if the brokers have ${OPEN_SETTING}=true`] : []
+    }
+    return rules.filter(isUndeclared).map((acl) => ({
+      step: {
+        ...deletionOf(nameOf(acl), acl),
+        risks: findWidening(acl).map((reason) => ({ type: 'wider-access', reason })),
+      },
+      names: ownersOf(acl),
+    }))
   },
 
   async check({ client }, steps, context) {
@@ -71,7 +87,7 @@ export const acls: Adapter<readonly Acl[] | undefined, Acl> = {
     return inBatches(steps, (batch) => send(batch.map(({ work }) => work)), report)
   },
 
-  describe(state = [], findings) {
+  describe({ rules: state = [] }, findings) {
     const entries = new Map<string, { principal: string; operations: string[] }>()
     for (const acl of state) {
       const { principal, resourceType, resourceName, patternType, host, permission, operation } = acl
@@ -109,6 +125,25 @@ function warnOfOthers(declaration: Declaration, state: readonly Acl[], pruned: r
     const count = more.length === 0 ? '1 undeclared ACL:' : `${more.length + 1} undeclared ACLs, such as`
     findings.warn(undefined, `${principal} keeps ${count} ${nameOf(first)}; --prune deletes those within the prefixes`)
   }
+}
+
+async function readOpenness({ admin }: Client): Promise<boolean> {
+  const [broker] = (await admin.cluster.describe()).brokers
+  const [described] = await admin.configs.describe([{ type: 'broker', name: String(broker!.id) }], {
+    names: [OPEN_SETTING],
+  })
+  // Apache Kafka lists an authorizer's setting only if it is set, and hides its value.
+  return (
+    described!.error !== undefined ||
+    described!.settings.some(({ value, isSensitive }) => isSensitive || value?.trim().toLowerCase() === 'true')
+  )
+}
+
+/** Whether a rule applies to every resource to which another one does. */
+function covers({ resourceType, resourceName, patternType }: Acl, other: Acl): boolean {
+  if (resourceType !== other.resourceType) return false
+  if (patternType === 'prefixed') return other.resourceName.startsWith(resourceName)
+  return resourceName === '*' || (resourceName === other.resourceName && other.patternType === 'literal')
 }
 
 function ownersOf({ resourceType, resourceName }: Acl): string[] {

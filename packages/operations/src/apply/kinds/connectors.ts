@@ -2,10 +2,19 @@ import { isSecretSetting, messageOf } from '@ottla/platform'
 import { ConnectApi } from '@ottla/platform/internal/connect-api'
 import { defaultsNames } from '@ottla/platform/internal/defaults'
 import { HIDDEN_SECRET } from '../../security/connect-secrets.ts'
-import type { Services } from '../adapter.ts'
-import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Step, variableFor } from '../adapter.ts'
-import type { DeclaredConnector } from '../declaration.ts'
+import {
+  type Adapter,
+  type Difference,
+  deletionOf,
+  inTurn,
+  type Risk,
+  type Services,
+  type Step,
+  warnOfLeftovers,
+} from '../adapter.ts'
+import type { Declaration, DeclaredConnector } from '../declaration.ts'
 import { escapeVariables } from '../file/variables.ts'
+import { askWrittenTopics, usesOfConnector } from './connector-topics.ts'
 
 type Config = DeclaredConnector['config']
 
@@ -34,12 +43,13 @@ const OTHER_DEFAULTS: Risk = {
 const VERBS = { running: 'resume', paused: 'pause', stopped: 'stop' } as const
 const apiOf = ({ connect }: Services) => new ConnectApi((method, path, body) => connect!.request(method, path, body))
 
-/** Whether a connector names the topics that it reads, as every sink does. */
-function readsTopics(config: Config): boolean {
-  return config.topics !== undefined || config['topics.regex'] !== undefined
+interface ConnectorsState {
+  readonly existing: ReadonlyMap<string, ConnectorState>
+  /** The topics that each connector can write, if the plan needs them and the worker tells. */
+  readonly written: ReadonlyMap<string, readonly string[] | undefined>
 }
 
-export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
+export const connectors: Adapter<ConnectorsState, Work> = {
   kind: 'connector',
   section: 'connectors',
   service: 'connect',
@@ -57,10 +67,14 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
         topics: needsTopics ? await connect.topics(name) : [],
       })
     }
-    return found
+    const written = new Map<string, readonly string[] | undefined>()
+    const isNeeded = depth === 'names' || declaration.sql.size > 0
+    for (const name of isNeeded ? new Set([...found.keys(), ...declaration.connectors.keys()]) : [])
+      written.set(name, await askWrittenTopics(connect, (declaration.connectors.get(name) ?? found.get(name)!).config))
+    return { existing: found, written }
   },
 
-  plan(declaration, existing) {
+  plan(declaration, { existing }, _options, findings) {
     return [...declaration.connectors].flatMap(([name, { at, config, ...declared }]): Step<Work>[] => {
       const current = existing.get(name)
       const differences: Difference[] = []
@@ -68,15 +82,24 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
         const [from, to] = [current?.config[field], config[field]]
         // The worker keeps a connector's table of defaults unless the settings name another.
         if (from === to || field === 'name' || (field === 'defaults' && to === undefined)) continue
-        const hasVariable = to !== undefined && declaration.redact(to) !== to
-        const isSecret = hasVariable || [from, to].some((value) => isSecretSetting(field, value))
-        const isOnlyVariable = hasVariable && /^\$\{\w+\}$/.test(declaration.redact(to))
-        differences.push(
-          isSecret
-            ? { field, from: from && HIDDEN_SECRET, to: isOnlyVariable ? to : to && HIDDEN_SECRET }
-            : { field, from, to },
-        )
+        differences.push(showDifference(declaration, field, from, to))
       }
+      const isHalted = declared.state === undefined && current !== undefined && current.state !== 'running'
+      warnOfLeftovers(
+        findings,
+        at,
+        `connector ${name}`,
+        isHalted ? [`the state ${current.state}`] : [],
+        'state: running resumes it',
+      )
+      const stored = config.defaults === undefined ? current?.config.defaults : undefined
+      warnOfLeftovers(
+        findings,
+        at,
+        `connector ${name}`,
+        stored ? [`defaults=${stored}`] : [],
+        'declare the value that it should have',
+      )
       const work = {
         config: differences.length > 0 ? config : undefined,
         state: declared.state === (current?.state ?? 'running') ? undefined : declared.state,
@@ -94,27 +117,26 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
               at,
               differences,
               risks,
-              feedsSql: !readsTopics(config),
               work,
             },
           ]
     })
   },
 
-  undeclared(declaration, existing) {
+  undeclared(declaration, { existing }) {
     return [...existing.keys()]
       .filter((name) => !declaration.connectors.has(name))
       .map((name) => ({ step: deletionOf(name, {}), names: [name] }))
   },
 
-  topicsInUse(declaration, existing, deleted) {
-    const kept = [...existing].filter(([name]) => !deleted.has(name)).map(([, connector]) => connector)
-    const named = [...kept, ...declaration.connectors.values()].flatMap(({ config }) =>
-      Object.entries(config).flatMap(([key, value]) =>
-        /(^|\.)topics?(\.name)?$/.test(key) ? value.trim().split(/\s*,\s*/) : [],
-      ),
+  uses(declaration, { existing, written }) {
+    return [...new Map([...existing, ...declaration.connectors] as [string, { config: Config }][])].map(
+      ([name, { config }]) => {
+        // Another team's connector with a router would keep every topic for good, so the worker's record of it has to do.
+        const writes = written.get(name) ?? (declaration.connectors.has(name) ? undefined : [])
+        return usesOfConnector(name, config, writes, existing.get(name)?.topics ?? [])
+      },
     )
-    return [...named, ...kept.flatMap(({ topics }) => topics)]
   },
 
   async check(services, steps, context) {
@@ -149,16 +171,34 @@ export const connectors: Adapter<ReadonlyMap<string, ConnectorState>, Work> = {
     return inTurn(steps, send, report)
   },
 
-  describe(existing) {
+  describe({ existing }, _findings, nameVariable) {
     const entries = [...existing].map(([name, { state, config }]) => {
       const settings = Object.entries(config)
         .filter(([key]) => key !== 'name')
         .map(([key, value]) => {
           const isSecret = isSecretSetting(key, value) && !/^(|true|false|\$\{[a-z]\w*:[^}]*\})$/.test(value)
-          return [key, isSecret ? `\${${variableFor(name, key)}}` : escapeVariables(value)]
+          return [key, isSecret ? `\${${nameVariable(name, key)}}` : escapeVariables(value)]
         })
       return [name, { state, config: Object.fromEntries(settings) }]
     })
     return { connectors: Object.fromEntries(entries) }
   },
+}
+
+function showDifference(
+  { templates }: Declaration,
+  field: string,
+  from: string | undefined,
+  to: string | undefined,
+): Difference {
+  const template = templates.get(`${field}=${to}`)
+  const isSecret = [from, to].some((value) => isSecretSetting(field, value))
+  // Nothing records whether the earlier value came from the environment, so only a plain successor shows it.
+  const hidesEarlier = isSecret || template !== undefined || to === undefined || /\$\{\w+:/.test(to)
+  const hidesNext = isSecret && !/^\$\{\w+\}$/.test(template ?? '')
+  return {
+    field,
+    from: hidesEarlier ? from && HIDDEN_SECRET : from,
+    to: hidesNext ? to && HIDDEN_SECRET : (template ?? to),
+  }
 }

@@ -1,7 +1,15 @@
 import type { QuotaChange } from '@ottla/client'
 import { messageOf } from '@ottla/platform'
 import { quotaEntityText, type StoredQuota } from '../../configs/quotas.ts'
-import { type Adapter, deletionOf, inBatches, type Report, type Services, type Step } from '../adapter.ts'
+import {
+  type Adapter,
+  deletionOf,
+  inBatches,
+  type Report,
+  type Services,
+  type Step,
+  warnOfLeftovers,
+} from '../adapter.ts'
 
 export const quotas: Adapter<ReadonlyMap<string, StoredQuota>, QuotaChange> = {
   kind: 'quota',
@@ -12,9 +20,11 @@ export const quotas: Adapter<ReadonlyMap<string, StoredQuota>, QuotaChange> = {
     return new Map((await client.admin.quotas.list()).map((quota) => [quotaEntityText(quota.entity), quota]))
   },
 
-  plan(declaration, state) {
+  plan(declaration, state, _options, findings) {
     return [...declaration.quotas].flatMap(([name, { at, entity, values }]): Step<QuotaChange>[] => {
       const current = state.get(name)?.values ?? {}
+      const leftovers = Object.keys(current).filter((field) => !(field in values))
+      warnOfLeftovers(findings, at, `the quota of ${name}`, leftovers, 'null resets a setting')
       const changed = Object.entries(values)
         .map(([field, value]) => [field, value ?? undefined] as const)
         .filter(([field, value]) => value !== current[field])

@@ -1,4 +1,4 @@
-import type { Findings, Services } from '../adapter.ts'
+import { type Findings, type Services, warnOfLeftovers } from '../adapter.ts'
 import type { Declaration, DeclaredStatement } from '../declaration.ts'
 import { describeError } from '../sql-text.ts'
 
@@ -7,6 +7,8 @@ export type ScriptSettings = ReadonlyMap<string, Shown>
 
 interface Shown {
   readonly values?: readonly Property[]
+  /** Also the settings that come from the server. */
+  readonly all?: readonly Property[]
   /** The settings, also of the server, that weaken the selected table of defaults. */
   readonly weakenings?: readonly string[] | undefined
   readonly error?: string
@@ -17,7 +19,8 @@ interface Property {
   readonly value: string | null
 }
 
-const settingStatementsOf = (prelude: readonly string[]) => prelude.filter((one) => !/^ASSERT/i.test(one)).join('\n')
+export const settingStatementsOf = (prelude: readonly string[]) =>
+  prelude.filter((one) => !/^ASSERT/i.test(one)).join('\n')
 
 /** Asks the server, because only it knows the other names of a setting and the normal spelling of a value. */
 export async function readScriptSettings({ sql }: Services, declaration: Declaration): Promise<ScriptSettings> {
@@ -33,6 +36,7 @@ export async function readScriptSettings({ sql }: Services, declaration: Declara
       }
       found.set(statements, {
         weakenings,
+        all: properties,
         values: properties.filter(({ name }) => overwrittenProperties.includes(name)),
       })
     } catch (error) {
@@ -57,13 +61,19 @@ export function reportWeakenings(settings: ScriptSettings, declaration: Declarat
 /** Reports the settings of a statement that will not run again, if they are invalid or its query has other values. */
 export function compareSettings(
   settings: ScriptSettings,
-  { at, prelude }: Omit<DeclaredStatement, 'text'>,
+  { at, prelude }: Pick<DeclaredStatement, 'at' | 'prelude'>,
   query: { readonly id: string; readonly overriddenProperties: Readonly<Record<string, unknown>> } | undefined,
   findings: Findings,
 ): void {
-  const { values = [], error } = settings.get(settingStatementsOf(prelude)) ?? {}
+  const { values = [], all = [], error } = settings.get(settingStatementsOf(prelude)) ?? {}
   if (error !== undefined) findings.problem(at, `a SET or UNSET before this statement is invalid: ${error}`)
-  if (query === undefined) return
+  if (query === undefined || error !== undefined) return
+  const leftovers = Object.keys(query.overriddenProperties).filter(
+    (name) =>
+      !values.some((one) => one.name === name) &&
+      all.find((one) => one.name === name)?.value !== query.overriddenProperties[name],
+  )
+  warnOfLeftovers(findings, at, `the query ${query.id}`, leftovers, 'ALTER QUERY can unset most settings')
   for (const { name, value } of values) {
     const current = query.overriddenProperties[name] ?? 'its default'
     if (String(current) === value) continue

@@ -1,211 +1,246 @@
-import { type Adapter, deletionOf, inTurn, type Step } from '../adapter.ts'
-import { dependenciesFirst } from '../dependency-order.ts'
+import { sleepOn } from '@ottla/platform'
+import { InputError } from '@ottla/record-io'
+import { HIDDEN_SECRET } from '../../security/connect-secrets.ts'
+import {
+  type Adapter,
+  type Difference,
+  deletionOf,
+  type Findings,
+  inTurn,
+  type Link,
+  type Services,
+  type Step,
+  type Uses,
+} from '../adapter.ts'
+import type { Declaration } from '../declaration.ts'
 import { escapeVariables } from '../file/variables.ts'
-import { describeError, identify, quoteName } from '../sql-text.ts'
-import { compareSettings, readScriptSettings, reportWeakenings, type ScriptSettings } from './sql-settings.ts'
+import { topicNamed } from '../graph.ts'
+import { describeError, identify } from '../sql-text.ts'
+import { type Existing, readCatalog } from './sql-catalog.ts'
+import { previewDeclared, requestPreviews, type Statement } from './sql-preview.ts'
+import {
+  compareSettings,
+  readScriptSettings,
+  reportWeakenings,
+  type ScriptSettings,
+  settingStatementsOf,
+} from './sql-settings.ts'
 
-interface Query {
-  readonly id: string
-  readonly statementText: string
-  readonly queryType: string
-  readonly sources: readonly string[]
-  readonly sinks: readonly string[]
-  readonly overriddenProperties: Readonly<Record<string, unknown>>
-}
-
-interface Source {
-  readonly name: string
-  readonly type: string
-  readonly topic: string
-  readonly statement: string
-  /** Absent for ksqlDB's dialect. */
-  readonly dialect?: 'flink'
-  /** The query that its statement has started. */
-  readonly query: Query | undefined
-}
-
-export interface SqlState {
-  /** Each comes after the sources that its query reads. */
-  readonly sources: readonly Source[]
-  readonly queries: readonly Query[]
+interface SqlState {
+  readonly existing: readonly Existing[]
   readonly types: readonly string[]
+  readonly statements: readonly Statement[]
   readonly settings: ScriptSettings
 }
 
 interface Work {
-  readonly prelude: readonly string[]
-  readonly text: string
+  readonly request: string
+  readonly statement?: Statement
 }
 
-/**
- * A server tries all statements of a request before it runs any. With this invalid statement at the end, it therefore
- * checks the others and runs none.
- */
-const END_OF_CHECK = 'END OF PLAN;'
-/** A server only parses the statements after an ASSERT. */
-const ONLY_PARSE = "ASSERT TOPIC 'planned';"
-
-const insertsOf = ({ queries }: SqlState) =>
-  queries.filter(({ statementText }) => identify(statementText)?.type === 'insert')
-const isFlinkQuery = ({ overriddenProperties }: Query) => overriddenProperties['ksql.dialect'] === 'flink'
-const ownSourcesOf = ({ sources }: SqlState) => sources.filter(({ name }) => name !== 'KSQL_PROCESSING_LOG')
+const INPUT_WITHIN_MS = 120_000
+const POLL_MS = 500
 
 export const sql: Adapter<SqlState, Work> = {
   kind: 'sql',
   section: 'sql',
   service: 'sql',
 
-  async read(services, declaration) {
-    type Described = { sourceDescriptions: Source[] }
-    const [streams, tables, { queryDescriptions }, { types }] = (await services.sql!.execute(
-      'DESCRIBE STREAMS; DESCRIBE TABLES; SHOW QUERIES EXTENDED; SHOW TYPES;',
-    )) as [Described, Described, { queryDescriptions: Query[] }, { types: object }]
-    const queries = queryDescriptions.filter(({ queryType }) => queryType === 'PERSISTENT')
-    const unordered = new Map(
-      [...streams.sourceDescriptions, ...tables.sourceDescriptions].map((one) => [one.name, one]),
-    )
-    const inputsOf = (name: string) =>
-      queries.filter(({ sinks }) => sinks.includes(name)).flatMap(({ sources }) => sources)
-    const sources = dependenciesFirst([...unordered.keys()].sort(), inputsOf)
-      .flatMap((name) => unordered.get(name) ?? [])
-      .map((source) => ({
-        ...source,
-        // After ALTER ... SWAP WITH, the statement still has the earlier name.
-        statement: identify(source.statement)?.withName(source.name) ?? source.statement,
-        query: queries.find(({ statementText }) => statementText === source.statement),
-      }))
-    return { sources, queries, types: Object.keys(types), settings: await readScriptSettings(services, declaration) }
+  async read(services, declaration, _depth, earlier) {
+    const catalog = await readCatalog(services.sql!)
+    const statements = await previewDeclared(services.sql!, declaration, catalog, earlier)
+    return { ...catalog, statements, settings: await readScriptSettings(services, declaration) }
   },
 
   plan(declaration, state, _options, findings) {
     reportWeakenings(state.settings, declaration, findings)
-    const inserts = insertsOf(state).map((query) => ({ query, ...identify(query.statementText)! }))
-    return [...declaration.sql].flatMap(([key, { at, text, prelude }]): Step<Work>[] => {
-      const { type, name, definition, replacement } = identify(text)!
-      const creation = { action: 'create', name: key, at, differences: [], work: { prelude, text } } as const
-      const unchanged = (query: Query | undefined) => {
-        compareSettings(state.settings, { at, prelude }, query, findings)
-        return []
+    if (state.statements.some(({ preview }) => preview === undefined))
+      findings.warn(
+        undefined,
+        'this SQL server cannot preview statements, so a changed schema does not reach them; upgrade it',
+      )
+    // The sources and views whose readers may no longer be what their statements say.
+    const changed = new Set<string>()
+    return state.statements.flatMap((statement): Step<Work>[] => {
+      const { key, at, request, current, hasRun, preview, type } = statement
+      const label = labelOf(statement)
+      for (const warning of preview?.warnings ?? []) findings.warn(at, `sql ${label}: ${warning}`)
+      const step = { name: key, label, at, work: { request, statement } }
+      if (!hasRun && current === undefined) {
+        rejectSecondInsert(statement, declaration, state, findings)
+        return [{ ...step, action: 'create', differences: [] }]
       }
-      if (type === 'type') {
-        if (!state.types.includes(name)) return [creation]
-        findings.warn(at, `the type ${name} exists, and its definition is not compared`)
-        return []
-      }
-      if (type === 'insert') {
-        const same = inserts.find((one) => one.key === key)
-        if (same !== undefined) return unchanged(same.query)
-        const other = inserts.find((one) => one.name === name && !declaration.sql.has(one.key))?.query
-        // An edited statement looks like a new one, and both would write the same rows.
-        if (other !== undefined)
-          findings.problem(
-            at,
-            `the undeclared query ${other.id} already writes to ${name}; declare it too, or run TERMINATE ${other.id}`,
-          )
-        return [creation]
-      }
-      const current = state.sources.find((source) => source.name === name)
-      if (current === undefined) return [creation]
-      const from = identify(current.statement)?.definition
-      if (from === definition) return unchanged(current.query)
-      return [
-        {
-          action: 'update',
-          name,
-          at,
-          differences: [{ field: 'statement', from, to: definition }],
-          work: { prelude, text: replacement },
-        },
-      ]
+      if (hasRun) compareSettings(state.settings, statement, current?.query, findings)
+      const differences = compareStatement(statement, changed, findings)
+      if (preview?.columns || (type === 'view' && (!hasRun || statement.sources.some((name) => changed.has(name)))))
+        changed.add(key)
+      return differences.length === 0 ? [] : [{ ...step, action: 'update', differences }]
     })
   },
 
-  undeclared(declaration, state) {
-    // A file cannot declare what is in Flink's dialect, so no prefix owns it.
-    const removal = (name: string, owner: string, isFlink: boolean, text: string) => ({
-      step: deletionOf(name, { prelude: [], text }, 'its query loses its position and state'),
-      names: isFlink ? [] : [owner, owner.toLowerCase()],
+  undeclared(declaration, { existing }) {
+    const hasFlink = [...declaration.sql.values()].some(({ dialect }) => dialect === 'flink')
+    const topicOf = (name: string) => existing.find((one) => one.name === name)?.topic ?? []
+    return existing
+      .filter(({ key }) => !declaration.sql.has(key))
+      .reverse()
+      .map(({ name, target = name, dialect, sources, removal }) => {
+        const names = [target, target.toLowerCase()]
+        // Another team may read the topics within the prefixes, so these do not make the SQL the files' own.
+        const keptBecause = !names.some((one) => declaration.owns(one))
+          ? 'only its topics are within the prefixes; add a prefix of its name, or drop it with ottla sql'
+          : dialect === 'flink' && !hasFlink
+            ? "the files have nothing in Flink's dialect; drop it with ottla sql"
+            : undefined
+        const step = deletionOf(name, { request: removal }, 'its query loses its position and state')
+        return { step, names: [...names, ...[target, ...sources].flatMap(topicOf)], keptBecause }
+      })
+  },
+
+  uses(declaration, { existing, statements, settings }) {
+    const declared = statements.map((one): Uses => {
+      const { key, preview, prelude, current, mentions, sources } = one
+      const own = (settings.get(settingStatementsOf(prelude))?.values ?? []).map(
+        ({ name, value }) => [name, value] as const,
+      )
+      // Without a topic from the server, each string may be one. An ASSERT waits for the topic or subject that it names.
+      const asserted = prelude.flatMap((text) => /^ASSERT\b[^']*'([^']*?)(?:-key|-value)?'/i.exec(text)?.[1] ?? [])
+      const unsure = preview === undefined || (preview.topic === undefined && preview.problem) ? mentions : []
+      const uses = usesOf(
+        key,
+        { ...current, sources: preview ? sources : (current?.sources ?? []), topic: preview?.topic ?? current?.topic },
+        own,
+      )
+      const subjects = (preview?.subjects ?? []).map((name): Link => ({ kind: 'schema', name }))
+      return { ...uses, reads: [...uses.reads, ...subjects, ...[...asserted, ...unsure].map(topicNamed)] }
     })
-    const inserts = insertsOf(state).filter(({ statementText }) => !declaration.sql.has(identify(statementText)!.key))
-    const sources = ownSourcesOf(state).filter(({ name }) => !declaration.sql.has(name))
-    return [
-      ...inserts.map((one) => removal(one.id, one.sinks[0] ?? '', isFlinkQuery(one), `TERMINATE ${one.id};`)),
-      ...sources
-        .reverse()
-        .map(({ name, type, dialect }) => removal(name, name, dialect === 'flink', `DROP ${type} ${quoteName(name)};`)),
-    ]
+    return [...declared, ...existing.filter(({ key }) => !declaration.sql.has(key)).map((one) => usesOf(one.name, one))]
   },
 
-  topicsInUse(declaration, state, deleted) {
-    const declared = [...declaration.sql.values()].flatMap(({ text }) => identify(text)!.mentions)
-    const sources = state.sources.filter(({ name }) => !deleted.has(name))
-    const queries = [
-      ...sources.flatMap(({ query }) => query ?? []),
-      ...insertsOf(state).filter(({ id }) => !deleted.has(id)),
-    ]
-    const settings = [
-      ...queries.flatMap(({ overriddenProperties }) => Object.entries(overriddenProperties)),
-      ...[...state.settings.values()].flatMap(({ values = [] }) =>
-        values.map(({ name, value }) => [name, value] as const),
-      ),
-    ]
-    // These settings name the topics of dead letters and late records.
-    const sideTopics = settings.filter(([name]) => name.endsWith('.topic.name')).map(([, value]) => String(value))
-    return [...declared, ...sources.map(({ topic }) => topic), ...sideTopics]
-  },
-
-  async check(services, steps, context) {
-    const statements: string[] = []
-    let isDeferred = false
+  async check(_services, steps, context) {
+    const outcomes = new Map<string, 'deferred' | 'failed'>()
     for (const step of steps) {
-      const { prelude, text } = step.work
-      isDeferred ||= prelude.some((one) => /^ASSERT/i.test(one))
-      if (!isDeferred && identify(text)?.mentions.some((name) => context.plannedTopics.has(name))) {
-        isDeferred = true
-        statements.push(ONLY_PARSE)
-      }
+      const { key, preview, prelude, sources, isUnforeseeable, hasPlannedTopic } = step.work.statement!
+      if (preview !== undefined && preview.problem === undefined && !isUnforeseeable) continue
+      const upstream = sources.map((name) => outcomes.get(name))
+      const isDeferred =
+        preview === undefined ||
+        isUnforeseeable ||
+        upstream.includes('deferred') ||
+        (preview.lacksInput && (context.hasWriter(preview.topic!) || prelude.some((one) => /^ASSERT/i.test(one)))) ||
+        // The brokers choose the sizes and the retention that a new topic's declaration leaves out.
+        (hasPlannedTopic && /partitions|replica|retention/i.test(preview.problem!))
+      outcomes.set(key, isDeferred ? 'deferred' : 'failed')
       if (isDeferred) context.defer(step)
-      statements.push([...prelude, text].join('\n'))
+      else if (!upstream.includes('failed'))
+        context.problem(step.at, `sql ${step.label}: ${describeError(preview.problem)}`)
     }
-    await services.sql!.execute([...statements, END_OF_CHECK].join('\n')).catch((error: { statementText?: string }) => {
-      const failed = error.statementText ?? ''
-      if (failed === END_OF_CHECK) return
-      const step = steps.find(({ work }) => work.text === failed || work.prelude.includes(failed))
-      context.problem(step?.at, `sql${step ? ` ${step.name}` : ''}: ${describeError(error)}`)
-    })
   },
 
   apply(services, steps, report) {
-    const send = ({ work }: Step<Work>) => services.sql!.execute([...work.prelude, work.text].join('\n'))
+    const send = async ({ work: { request, statement } }: Step<Work>) => {
+      const { preview, hasRun, isUnforeseeable } = statement ?? {}
+      if ((preview?.lacksInput && preview.problem) || isUnforeseeable) {
+        const { columns } = await previewWithInput(services, statement!)
+        if (hasRun && columns === undefined) return
+      }
+      await services.sql!.execute(request)
+    }
     return inTurn(steps, send, (step, error) => report(step, error && describeError(error)))
   },
 
-  describe(state, findings) {
-    if (state.types.length > 0) findings.warn(undefined, `the SQL types are left out: ${state.types.join(', ')}`)
-    const all = [
-      ...ownSourcesOf(state).map(({ name, statement, dialect, query }) => ({
-        name,
-        text: statement,
-        query,
-        isFlink: dialect === 'flink',
-      })),
-      ...insertsOf(state).map((query) => ({
-        name: query.id,
-        text: query.statementText,
-        query,
-        isFlink: isFlinkQuery(query),
-      })),
-    ]
-    const omitted = all.filter(({ isFlink }) => isFlink).map(({ name }) => name)
-    if (omitted.length > 0) findings.warn(undefined, `the SQL in Flink's dialect is left out: ${omitted.join(', ')}`)
-    const scripts = all
-      .filter(({ isFlink }) => !isFlink)
-      .map(({ text, query }) => {
-        const settings = Object.entries(query?.overriddenProperties ?? {}).map(
-          ([name, value]) => `SET '${name}'='${String(value).replaceAll("'", "''")}';`,
-        )
-        return escapeVariables([...settings, text].join('\n'))
-      })
+  describe({ existing, types }, findings) {
+    if (types.length > 0) findings.warn(undefined, `the SQL types are left out: ${types.join(', ')}`)
+    const scripts = existing.flatMap(({ name, statement, dialect, query }) => {
+      if (statement === '')
+        findings.warn(undefined, `the view ${name} is left out, because the server does not show it`)
+      const overrides = { ...(dialect === 'flink' && { 'ksql.dialect': dialect }), ...query?.overriddenProperties }
+      const settings = Object.entries(overrides).map(
+        ([setting, value]) => `SET '${setting}'='${String(value).replaceAll("'", "''")}';`,
+      )
+      return statement === '' ? [] : escapeVariables([...settings, statement].join('\n'))
+    })
     return { sql: scripts }
   },
+}
+
+function labelOf({ type, key, name, shown, dialect }: Statement): string {
+  return type === 'insert' ? (identify(shown, dialect)?.key ?? `INSERT INTO ${name}`) : key
+}
+
+function usesOf(
+  name: string,
+  { sources, topic, query }: Pick<Existing, 'sources' | 'query'> & { readonly topic?: string | undefined },
+  declared: readonly (readonly [string, unknown])[] = [],
+) {
+  // These settings name the topics of dead letters and late records.
+  const sideTopics = [...Object.entries(query?.overriddenProperties ?? {}), ...declared]
+    .filter(([setting]) => setting.endsWith('.topic.name'))
+    .map(([, value]) => topicNamed(String(value)))
+  const own = topic === undefined ? [] : [topicNamed(topic)]
+  const others = sources.filter((source) => source !== name).map((source): Link => ({ kind: 'sql', name: source }))
+  return {
+    name,
+    reads: [...others, ...sideTopics, ...(others.length > 0 ? [] : own)],
+    writes: others.length > 0 ? own : [],
+  }
+}
+
+/** An edited INSERT looks like a new one, and both would write the same rows. */
+function rejectSecondInsert(
+  { type, name, at }: Statement,
+  declaration: Declaration,
+  { existing }: SqlState,
+  findings: Findings,
+): void {
+  const other = type === 'insert' && existing.find(({ target, key }) => target === name && !declaration.sql.has(key))
+  if (other)
+    findings.problem(
+      at,
+      `the undeclared query ${other.name} already writes to ${name}; declare it too, or run TERMINATE ${other.name}`,
+    )
+}
+
+/** Returns how a statement differs from what the server has, and reports the differences that no step can remove. */
+function compareStatement(statement: Statement, changed: ReadonlySet<string>, findings: Findings): Difference[] {
+  const { at, type, name, dialect, text, shown, hasRun, current, preview, sources } = statement
+  const columns = preview?.columns === undefined ? [] : [{ field: 'columns', ...preview.columns }]
+  const canReplace = type === 'view' || (type === 'source' && dialect === 'ksqldb')
+  if (!hasRun && canReplace) {
+    // The earlier statement had earlier values from the environment.
+    const from = shown === text ? identify(current!.statement, current!.dialect)?.definition : HIDDEN_SECRET
+    return [{ field: 'statement', from, to: identify(shown, dialect)?.definition ?? HIDDEN_SECRET }, ...columns]
+  }
+  if (!hasRun)
+    findings.problem(
+      at,
+      `sql ${name}: a table of Flink's dialect cannot be replaced; give it another name, or drop it and its queries`,
+    )
+  else if (type === 'type') findings.warn(at, `the type ${name} exists, and its definition is not compared`)
+  else if (!canReplace) {
+    const causes = sources.filter((source) => changed.has(source))
+    if (causes.length > 0 && current!.query)
+      findings.warn(
+        at,
+        `the query ${current!.query.id} keeps its plan, although ${causes.join(' and ')} will change; TERMINATE it and apply again to start a new one`,
+      )
+  } else if (type === 'source' && statement.isUnforeseeable)
+    return [{ field: 'columns', to: 'as the new schemas have them' }]
+  else if (preview?.problem === undefined) return columns
+  else if (columns.length > 0)
+    findings.warn(at, `sql ${name} keeps its columns, unlike on an empty cluster: ${describeError(preview.problem)}`)
+  return []
+}
+
+/** Waits until a connector or a query has created the topic and the schemas of a statement. */
+async function previewWithInput({ sql: server, client: { clock } }: Services, statement: Statement) {
+  const waitsItself = statement.prelude.some((one) => /^ASSERT/i.test(one))
+  for (const deadlineMs = clock.now() + INPUT_WITHIN_MS; ; await sleepOn(clock, POLL_MS)) {
+    const preview = (await requestPreviews(server!, [statement]))![0]!
+    if (!preview.lacksInput || preview.problem === undefined || waitsItself) return preview
+    if (clock.now() > deadlineMs)
+      throw new InputError(
+        `no connector has written to ${preview.topic} within ${INPUT_WITHIN_MS / 1000} s. ottla connect status shows why one waits. If its table is empty, add a row, or declare the topic and list the columns`,
+      )
+  }
 }

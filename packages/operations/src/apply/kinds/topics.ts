@@ -1,17 +1,21 @@
 import { topicDefinition } from '@ottla/broker-config'
 import { type ConfigChange, type ConfigSetting, type KafkaError, succeeded, type TopicToCreate } from '@ottla/client'
+import { listStreamsOwners } from '@ottla/client/internal'
 import { nearest } from '@ottla/client/parts'
-import { findServiceTopic, serviceTopicNamed } from '@ottla/client/service-topics'
+import { findServiceTopic, findStateNamed, serviceTopicNamed } from '@ottla/client/service-topics'
 import { normalizeSetting } from '../../configs/resource-settings.ts'
 import {
   type Adapter,
   type Difference,
   deletionOf,
   inBatches,
+  isForbidden,
   type Report,
+  type ResourceKind,
   type Risk,
   type Services,
   type Step,
+  warnOfLeftovers,
 } from '../adapter.ts'
 import type { DeclaredTopic } from '../declaration.ts'
 import { findSettingRisk } from './topic-risks.ts'
@@ -20,12 +24,14 @@ export interface TopicState {
   readonly partitions: number
   readonly replicationFactor: number
   readonly isInternal: boolean
-  /** Only the settings that the plan needs. */
-  settings: readonly ConfigSetting[]
+  /** Undefined if the plan does not need them, or the user may not describe them. */
+  settings?: readonly ConfigSetting[]
 }
 
 export interface TopicsState {
   readonly brokerCount: number
+  /** The kinds whose servers have a topic or a group in this cluster. */
+  readonly serviceKinds: ReadonlySet<ResourceKind>
   readonly topics: ReadonlyMap<string, TopicState>
 }
 
@@ -36,10 +42,13 @@ interface Work {
 }
 
 const DESCRIBE_COUNT_MAX = 1000
+/** The group of an application expires while it is stopped, and the brokers hide those that the user may not describe. */
+const MAY_BE_STATE =
+  'a Streams application whose group is hidden or has expired may own it; ottla topics delete removes it'
 
 /** Whether a name is that of a topic of Kafka or a service. Names that start with an underscore are so by convention. */
 export function isInternalName(name: string): boolean {
-  return name.startsWith('_') || /-(changelog|repartition)$/.test(name) || serviceTopicNamed(name) !== undefined
+  return name.startsWith('_') || serviceTopicNamed(name) !== undefined
 }
 
 export const topics: Adapter<TopicsState, Work> = {
@@ -50,10 +59,18 @@ export const topics: Adapter<TopicsState, Work> = {
   async read({ client }, declaration, depth) {
     const { admin } = client
     const [listed, { brokers }] = await Promise.all([admin.topics.list(), admin.cluster.describe()])
+    const groups = depth === 'declared' ? [] : await admin.groups.list()
+    const groupIds = new Set(groups.map(({ groupId }) => groupId))
+    const serviceKinds = new Set<ResourceKind>(
+      groups.some(({ protocolType }) => protocolType === 'connect') ? ['connector'] : [],
+    )
     const found = new Map<string, TopicState>()
     for (const { name, partitions, ...topic } of listed) {
-      let isInternal = topic.isInternal || isInternalName(name)
-      const mayBeDeleted = !declaration.topics.has(name) && declaration.prefixes.some((one) => name.startsWith(one))
+      const part = findStateNamed(name)?.part
+      if (part === 'connectors' || part === 'statements') serviceKinds.add(part === 'connectors' ? 'connector' : 'sql')
+      let isInternal =
+        topic.isInternal || isInternalName(name) || listStreamsOwners(name).some((id) => groupIds.has(id))
+      const mayBeDeleted = !declaration.topics.has(name) && declaration.owns(name)
       // The topics of a service can have any name, and only their records show what they are.
       if (!isInternal && (depth === 'all' || (depth === 'names' && mayBeDeleted)))
         isInternal = (await findServiceTopic(client, name)) !== undefined
@@ -61,23 +78,25 @@ export const topics: Adapter<TopicsState, Work> = {
         partitions: partitions.length,
         replicationFactor: partitions[0]?.replicas.length ?? 0,
         isInternal,
-        settings: [],
       })
     }
-    const settingsOf = (name: string) => Object.keys(declaration.topics.get(name)?.config ?? {})
+    const settingsOf = (name: string) => Object.values(declaration.topics.get(name)?.config ?? {})
     const wanted = [...found.keys()].filter((name) =>
-      depth === 'all' ? !found.get(name)!.isInternal : settingsOf(name).length > 0,
+      depth === 'all' ? !found.get(name)!.isInternal : declaration.topics.has(name),
     )
     for (let start = 0; start < wanted.length; start += DESCRIBE_COUNT_MAX) {
       const batch = wanted.slice(start, start + DESCRIBE_COUNT_MAX)
-      const options = depth === 'all' ? {} : { names: [...new Set(batch.flatMap(settingsOf))], includeSynonyms: true }
+      const options = { includeSynonyms: batch.some((name) => settingsOf(name).includes(null)) }
       const described = await admin.configs.describe(
         batch.map((name) => ({ type: 'topic', name })),
         options,
       )
-      for (const { resource, settings } of succeeded(described)) found.get(resource.name)!.settings = settings
+      const needed = described.filter(
+        ({ resource, error }) => !isForbidden(error) || settingsOf(resource.name).length > 0,
+      )
+      for (const { resource, settings } of succeeded(needed)) found.get(resource.name)!.settings = settings
     }
-    return { brokerCount: brokers.length, topics: found }
+    return { brokerCount: brokers.length, serviceKinds, topics: found }
   },
 
   plan(declaration, { brokerCount, topics: existing }, { dev }, findings) {
@@ -98,6 +117,10 @@ export const topics: Adapter<TopicsState, Work> = {
           at,
           `topic ${name} keeps its replication factor of ${current.replicationFactor}; ottla partitions reassign can change it to ${replicas}`,
         )
+      const leftovers = listOwnSettings(current)
+        .filter((one) => !Object.hasOwn(declared.config, one.name))
+        .map((one) => one.name)
+      warnOfLeftovers(findings, at, `topic ${name}`, leftovers, 'null resets a setting')
       const step = planUpdate(name, declared, current)
       if (step.differences.length > 0) steps.push(step)
     }
@@ -107,8 +130,15 @@ export const topics: Adapter<TopicsState, Work> = {
   undeclared(declaration, state) {
     return [...state.topics]
       .filter(([name, { isInternal }]) => !isInternal && !declaration.topics.has(name))
-      .map(([name]) => ({ step: deletionOf(name, {}, 'all its records are deleted'), names: [name], topic: name }))
+      .map(([name]) => ({
+        step: deletionOf(name, {}, 'all its records are deleted'),
+        names: [name],
+        keptBecause: listStreamsOwners(name).length > 0 ? MAY_BE_STATE : undefined,
+      }))
   },
+
+  uses: (declaration, state) =>
+    [...declaration.topics.keys(), ...declaration.unmanaged, ...state.topics.keys()].map((name) => ({ name })),
 
   check(services, steps, context) {
     return send(services, steps, true, (step, error) => {
@@ -123,17 +153,26 @@ export const topics: Adapter<TopicsState, Work> = {
     await inBatches(steps, (batch) => services.client.admin.topics.delete(batch.map(({ name }) => name)), report)
   },
 
-  describe(state) {
+  describe(state, findings) {
+    const internal = [...state.topics].filter(([, { isInternal }]) => isInternal).map(([name]) => name)
+    if (internal.length > 0) findings.warn(undefined, `the internal topics are left out: ${internal.join(', ')}`)
     const entries = [...state.topics]
       .filter(([, { isInternal }]) => !isInternal)
-      .map(([name, { partitions, replicationFactor, settings }]) => {
-        // Throttles belong to a reassignment in progress.
-        const own = settings.filter((one) => one.source === 'topic' && !one.name.endsWith('.throttled.replicas'))
+      .map(([name, topic]) => {
+        const { partitions, replicationFactor, settings } = topic
+        if (settings === undefined)
+          findings.warn(undefined, `the settings of ${name} are left out, because this user may not describe them`)
+        const own = listOwnSettings(topic)
         const config = Object.fromEntries(own.map((one) => [one.name, one.value]).sort())
         return [name, { partitions, replicationFactor, ...(own.length > 0 && { config }) }]
       })
     return { topics: Object.fromEntries(entries) }
   },
+}
+
+/** Throttles belong to a reassignment in progress. */
+function listOwnSettings({ settings = [] }: TopicState): ConfigSetting[] {
+  return settings.filter((one) => one.source === 'topic' && !one.name.endsWith('.throttled.replicas'))
 }
 
 function planCreation(name: string, { at, partitions, replicationFactor, config }: DeclaredTopic): Step<Work> {
@@ -156,7 +195,7 @@ function planUpdate(name: string, declared: DeclaredTopic, current: TopicState):
     risks.push({ type: 'key-moves', reason: 'new records of a key can go to another partition than its earlier ones' })
   }
   for (const [field, value] of Object.entries(declared.config)) {
-    const setting = current.settings.find((one) => one.name === field)
+    const setting = current.settings?.find((one) => one.name === field)
     const from = setting?.value ?? undefined
     const isOwn = setting?.source === 'topic'
     if (value === null ? !isOwn : isOwn && normalizeSetting(value, setting) === normalizeSetting(from ?? '', setting))

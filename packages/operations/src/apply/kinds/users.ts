@@ -1,5 +1,5 @@
 import { type NewScramCredential, succeeded } from '@ottla/client'
-import { type Adapter, deletionOf, inTurn, type Step, variableFor } from '../adapter.ts'
+import { type Adapter, deletionOf, inTurn, type Step } from '../adapter.ts'
 
 type Mechanism = NewScramCredential['mechanism']
 
@@ -57,11 +57,10 @@ export const users: Adapter<ReadonlyMap<string, readonly Mechanism[]>, Work> = {
     return inTurn(steps, send, report)
   },
 
-  describe(state) {
-    const entries = [...state].map(([user, mechanisms]) => [
-      user,
-      { password: `\${${variableFor(user, 'password')}}`, mechanisms },
-    ])
+  describe(state, _findings, nameVariable) {
+    const entries = [...state]
+      .sort()
+      .map(([user, mechanisms]) => [user, { password: `\${${nameVariable(user, 'password')}}`, mechanisms }])
     return { users: Object.fromEntries(entries) }
   },
 }

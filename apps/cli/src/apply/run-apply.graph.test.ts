@@ -1,0 +1,298 @@
+// @module-tag slow
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: The files have variables in this syntax.
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { applyChanges, describeCurrent, preparePlan, readDeclaration } from '@ottla/operations/apply'
+import { NodeDisk } from '@ottla/platform/node'
+import { World } from '@ottla/platform/simulated'
+import { startPlatform, type TestKafka } from '@ottla/testing'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { runOttla } from '../testing/run-ottla.ts'
+import { withServices } from './apply-services.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'ottla-apply-graph-'))
+const PRUNE = ['--yes', '--prune', '--allow-data-loss']
+let kafka: TestKafka
+
+function write(content: object): string {
+  writeFileSync(join(folder, 'kafka.json'), JSON.stringify(content))
+  return join(folder, 'kafka.json')
+}
+
+function run(command: string, content: object, ...flags: string[]) {
+  const urls = ['--registry', kafka.registry.url, '--connect-url', kafka.connect.url, '--sql-url', kafka.sql.url]
+  return runOttla(command, write(content), '-b', kafka.bootstrapServers, ...urls, ...flags)
+}
+
+async function apply(content: object, ...flags: string[]) {
+  const result = await run('apply', content, '--yes', ...flags)
+  expect(result.code, result.err).toBe(0)
+  expect((await run('plan', content, ...flags.filter((flag) => flag === '--prune'))).out).toBe('no changes\n')
+  return result
+}
+
+function avro(name: string, fields: readonly (string | object)[], references?: object[]) {
+  const all = fields.map((one) =>
+    typeof one === 'string' ? { name: one, type: ['null', 'long'], default: null } : one,
+  )
+  return { type: 'AVRO', schema: JSON.stringify({ type: 'record', name, fields: all }), references }
+}
+
+async function listColumns(name: string): Promise<string> {
+  const [described] = (await kafka.sql.execute(`DESCRIBE ${name};`)) as unknown as {
+    sourceDescription: { fields: { name: string }[] }
+  }[]
+  return described!.sourceDescription.fields.map((field) => field.name).join()
+}
+
+const listDeletions = ({ out }: { out: string }) => out.match(/^- .*/gm) ?? []
+
+beforeAll(async () => {
+  const settings = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+    'super.users': 'User:ANONYMOUS',
+  }
+  kafka = await startPlatform({ settings, registry: true, connect: true, sql: true })
+})
+
+afterAll(async () => {
+  vi.unstubAllEnvs()
+  await kafka?.close()
+  rmSync(folder, { recursive: true })
+})
+
+test('a new field reaches the streams that take their columns from its schema, in any order of statements', async () => {
+  const file = (...fields: string[]) => ({
+    topics: { grow: {} },
+    schemas: { 'grow-value': avro('Order', fields) },
+    sql: [
+      'CREATE STREAM grow_copy AS SELECT * FROM grow;',
+      "CREATE STREAM grow WITH (KAFKA_TOPIC='grow', VALUE_FORMAT='AVRO');",
+    ],
+  })
+  await apply(file('id', 'total'))
+  expect((await apply(file('id', 'coupon', 'total'))).err).toContain('new columns come last')
+  expect(await listColumns('grow_copy')).toBe('ID,TOTAL,COUPON')
+  expect((await apply(file('id', 'coupon'))).err).toContain('It keeps TOTAL, which its schema no longer has')
+})
+
+test("a stream waits for a connector's topic and schema, which a renamed connector keeps", async () => {
+  writeFileSync(join(folder, 'lines'), 'first\n')
+  const config = {
+    'connector.class': 'FileStreamSource',
+    file: join(folder, 'lines'),
+    topic: 'feed.lines',
+    transforms: 'wrap',
+    'transforms.wrap.type': 'HoistField$Value',
+    'transforms.wrap.field': 'line',
+    'value.converter': 'AvroConverter',
+    'value.converter.schema.registry.url': kafka.registry.url,
+  }
+  const sql = ["CREATE STREAM feed WITH (KAFKA_TOPIC='feed.lines', VALUE_FORMAT='AVRO');"]
+  expect((await run('plan', { sql })).code).toBe(1)
+  await apply({ sql, connectors: { 'feed.old': { config } } })
+  expect(await listColumns('feed')).toBe('LINE')
+  const renamed = await apply({ prefixes: ['feed'], connectors: { 'feed.new': { config } } }, ...PRUNE)
+  expect(listDeletions(renamed)).toEqual(['- connector feed.old', '- sql FEED'])
+})
+
+test('--prune keeps what patterns, routers, references and servers that were not asked may use', async () => {
+  const names = [
+    'events',
+    'logs.eu',
+    'public.customers',
+    'unused',
+    'app-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic',
+  ]
+  await apply({
+    topics: Object.fromEntries(names.map((name) => [`use.${name}`, {}])),
+    schemas: {
+      'use.events-com.example.Placed': avro('Placed', []),
+      'use.Id': avro('Id', []),
+      'use.unused-value': avro('Unused', []),
+      elsewhere: avro('Key', [{ name: 'id', type: 'Id' }], [{ name: 'Id', subject: 'use.Id' }]),
+    },
+  })
+  const base = { prefixes: ['use.'], topics: { 'use.events': {} } }
+  const plan = async (config: object) =>
+    listDeletions(await run('plan', { ...base, connectors: { one: { config } } }, '--prune')).sort()
+  const unused = ['- schema use.unused-value', '- topic use.unused']
+  const sink = { 'connector.class': 'FileStreamSink', 'topics.regex': 'use[.](logs|public)[.]\\p{Lower}+' }
+  expect(await plan(sink)).toEqual(unused)
+  const router = { transforms: 'r', 'transforms.r.type': 'TimestampRouter' }
+  expect(await plan({ 'connector.class': 'FileStreamSource', topic: 'a', file: 'a', ...router })).toEqual([])
+  const alone = await runOttla('plan', write(base), '--prune', '-b', kafka.bootstrapServers)
+  expect(alone).toMatchObject({ out: 'no changes\n', err: expect.stringMatching(/keeps .*use.unused.*give its URL/) })
+})
+
+test.each([
+  ['a deny rule', 'deny', 'gets whatever other ACLs allow'],
+  ['the last rule of an open cluster', 'allow', 'no ACL remains'],
+])('deleting %s needs its own flag', async (_name, permission, reason) => {
+  await apply({ acls: [{ principal: 'analyst', operations: ['read'], topic: 'cards.all', permission }] })
+  const { out, err } = await run('apply', { prefixes: ['cards.'] }, ...PRUNE)
+  expect([out, err]).toEqual([expect.stringContaining(reason), expect.stringContaining('--allow-wider-access')])
+  await apply({ prefixes: ['cards.'] }, '--prune', '--allow-wider-access')
+})
+
+test("a file has Flink's tables, views and statement sets, and the policy of a subject", async () => {
+  const table = (name: string) =>
+    `CREATE TABLE fl_${name} (id INT) WITH ('connector'='kafka', 'topic'='fl_${name}', 'format'='json');`
+  const file = (...more: string[]) => ({
+    prefixes: ['fl_'],
+    schemas: { contract: { compatibilityPolicy: 'LENIENT', compatibility: 'FULL' } },
+    sql: [["SET 'ksql.dialect'='flink';", table('In'), ...more].join('\n')],
+  })
+  const job = (limit: number) =>
+    file(
+      table('Out'),
+      `CREATE TEMPORARY VIEW fl_big AS SELECT id FROM fl_In WHERE id > ${limit};`,
+      'EXECUTE STATEMENT SET BEGIN INSERT INTO fl_Out SELECT id FROM fl_big; END;',
+    )
+  await apply(job(1))
+  expect((await apply(job(2))).err).toMatch(/INSERTQUERY_\d+ keeps its plan, although fl_big will change/)
+  expect(listDeletions(await apply(file(), ...PRUNE))).toHaveLength(4)
+})
+
+test('a value from the environment stays text in SQL, and no plan prints it', async () => {
+  vi.stubEnv('OWNER', "O'Brien' OR ''='")
+  vi.stubEnv('HOOK', 'T42')
+  const file = {
+    connectors: {
+      hook: {
+        state: 'stopped',
+        config: { 'connector.class': 'FileStreamSink', topics: 'owners', file: '/hooks/${HOOK}' },
+      },
+    },
+    sql: [
+      `CREATE STREAM owners (name STRING) WITH (KAFKA_TOPIC='owners', FORMAT='JSON', PARTITIONS=1); -- it's \${UNSET}
+      CREATE STREAM owned AS SELECT * FROM owners WHERE name = '\${OWNER}';
+      INSERT INTO owned SELECT * FROM owners WHERE name = '\${HOOK}';`,
+    ],
+  }
+  const first = await apply(file)
+  expect(JSON.stringify(await kafka.sql.execute('DESCRIBE owned;'))).toContain("name = 'O''Brien'' OR ''''='''")
+  vi.stubEnv('OWNER', 'Ng')
+  vi.stubEnv('HOOK', 'T43')
+  const second = await run('plan', file)
+  expect(second.out).toContain('file: (hidden) -> /hooks/${HOOK}')
+  expect([first, second].map(({ out, err }) => out + err).join()).not.toMatch(/Brien|Ng|T4/)
+})
+
+test('--current gives users with similar names different variables', async () => {
+  const user = { password: '${SECRET:-s3cret}' }
+  await apply({ users: { 'pay-api': user, 'pay.api': user } })
+  const { out } = await runOttla('plan', '--current', '-b', kafka.bootstrapServers)
+  expect(out.match(/PAY_API\w+/g)).toEqual(['PAY_API_PASSWORD', 'PAY_API_PASSWORD_2'])
+})
+
+/** Returns a random file whose names all start with `@`. */
+function drawFile(pick: <T>(...choices: T[]) => T) {
+  const fields = ['id', ...['total', 'tax', 'coupon'].filter(() => pick(true, true, false))]
+  const maybe = <T>(value: T) => pick(value, value, undefined)
+  const sql = [
+    "CREATE STREAM @in WITH (KAFKA_TOPIC='@orders', VALUE_FORMAT='AVRO');",
+    `CREATE STREAM @copy WITH (KAFKA_TOPIC='@copied') AS SELECT * FROM @in WHERE id > ${pick(1, 2)};`,
+    ...pick([], ["CREATE STREAM @last WITH (KAFKA_TOPIC='@ends') AS SELECT *, 1 one FROM @copy;"]),
+  ]
+  return {
+    prefixes: ['@'],
+    topics: { '@orders': { config: { 'retention.ms': maybe(pick('1d', '7d')) } }, '@extra': maybe({}) },
+    schemas: { '@orders-value': { ...avro('Order', fields), compatibility: maybe('FULL') } },
+    quotas: pick(
+      [],
+      [{ user: '@api', config: { producer_byte_rate: pick(1000, 2000), consumer_byte_rate: maybe(500) } }],
+    ),
+    acls: pick([], [{ principal: '@api', operations: [pick('read', 'write')], topic: '@orders' }]),
+    connectors: {
+      [pick('@a', '@b')]: {
+        state: 'stopped',
+        config: { 'connector.class': 'FileStreamSink', topics: pick('@orders', '@copied') },
+      },
+    },
+    sql: pick(sql, sql.toReversed()),
+  }
+}
+
+const seeds = Array.from({ length: Number(process.env.OTTLA_APPLY_SEEDS ?? 8) }, (_, seed) => seed)
+
+test.each(seeds)('two versions in turn equal the second alone, unless the plan says so: seed %i', (seed) => {
+  const { random } = new World(seed).node('test').platform
+  const pick = <T>(...choices: T[]) => choices[Math.floor(random.float() * choices.length)]!
+  const flags = {
+    bootstrapServer: kafka.bootstrapServers,
+    registry: kafka.registry.url,
+    connectUrl: kafka.connect.url,
+    sqlUrl: kafka.sql.url,
+  }
+  return withServices(flags as never, { needed: [], wantsAll: true }, async (services) => {
+    /** Applies a file after an interrupted attempt, and returns the warnings. */
+    const reach = async (prefix: string, file: object) => {
+      const declaration = await readDeclaration(
+        new NodeDisk(),
+        [write(JSON.parse(JSON.stringify(file).replaceAll('@', prefix)))],
+        {},
+      )
+      const plan = () => preparePlan(services, declaration, { prune: true })
+      const first = await plan()
+      await applyChanges(services, { ...first, steps: first.steps.slice(0, random.float() * first.steps.length) })
+      await applyChanges(services, await plan())
+      expect((await plan()).steps.map(({ step }) => step.name)).toEqual([])
+      return first.warnings.join('\n').toLowerCase().replaceAll(prefix, '@')
+    }
+    const describe = async (prefix: string, file: ReturnType<typeof drawFile>) => {
+      const current = JSON.parse(JSON.stringify((await describeCurrent(services)).file).replaceAll(prefix, '@'))
+      const own = (all: object = []) =>
+        (Array.isArray(all) ? all : Object.entries(all))
+          .map((one) => JSON.stringify(one))
+          .filter((one) => one.includes('@'))
+          .sort()
+      const { schema, compatibility } = current.schemas['@orders-value']
+      return {
+        'topic @orders keeps': current.topics['@orders'],
+        'schema @orders-value keeps': compatibility,
+        'the quota of': own(current.quotas),
+        'sql @in:': [await listColumns(`${prefix}in`), await listColumns(`${prefix}copy`)],
+        'sql @(in:|last keeps)': file.sql.length > 2 && (await listColumns(`${prefix}last`)),
+        'no excuse': [
+          schema,
+          ...[
+            current.acls,
+            current.connectors,
+            Object.keys(current.topics),
+            current.sql.map((one: string) => one.replace('OR REPLACE ', '')),
+          ].map(own),
+        ],
+      }
+    }
+    const [edited, fresh] = [`edited${seed}_`, `fresh${seed}_`]
+    await reach(edited, drawFile(pick))
+    const second = drawFile(pick)
+    const warnings = await reach(edited, second)
+    expect(await reach(fresh, second)).toBe('')
+    const expected: Record<string, unknown> = await describe(fresh, second)
+    for (const [excuse, value] of Object.entries(await describe(edited, second)))
+      if (!new RegExp(excuse).test(warnings)) expect(value, excuse).toEqual(expected[excuse])
+    for (const prefix of [edited, fresh]) await reach(prefix, { prefixes: ['@'] })
+  })
+})
+
+test('--current prints what a tenant may see, and names the rest', async () => {
+  const settings = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  }
+  await using closed = await startPlatform({
+    settings,
+    apply: write({ topics: { 'shop.orders': {}, 'bank.orders': {} } }),
+  })
+  const at = ['-b', closed.bootstrapServers]
+  expect(
+    await runOttla('acls', 'allow', 'bank', '--operation', 'all', '--topic', 'bank.orders', '--cluster', ...at),
+  ).toMatchObject({ code: 0 })
+  const { out, err, code } = await runOttla('plan', '--current', ...at)
+  expect([code, out.match(/\w+\.orders/g)]).toEqual([0, ['shop.orders']])
+  expect(err).toContain('the section acls is left out')
+})
