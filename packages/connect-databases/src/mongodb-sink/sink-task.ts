@@ -16,7 +16,6 @@ import type { Bson } from '../mongodb/bson.ts'
 import { classifyError, type Driver, toDriverDocument, toDriverValue } from '../mongodb/driver.ts'
 import { keyJson } from '../mongodb/json-writer.ts'
 import { isTransient } from '../sql/sql-error.ts'
-import { BlockedWrites } from './blocked-writes.ts'
 import { type DocumentWrite, isEvent, planChanges } from './document-changes.ts'
 import type { MongoSinkSettings } from './sink-settings.ts'
 import { parseTopicSettings } from './topic-settings.ts'
@@ -80,41 +79,38 @@ export class MongoSinkTask implements SinkTask {
   readonly #topicSettings: ReadonlyMap<string, MongoSinkSettings>
   readonly #context: SinkContext
   readonly #core: CopyCore
-  readonly #blocked: BlockedWrites
 
   constructor(driver: Driver, client: MongoClient, settings: MongoSinkSettings, context: SinkContext) {
     this.#topicSettings = parseTopicSettings(settings, context.properties)
     this.identifiesByOffset = [settings, ...this.#topicSettings.values()].some((one) =>
       one['document.id.strategy'].endsWith('KafkaMetaDataStrategy'),
     )
-    this.#blocked = new BlockedWrites(settings['missing.row.timeout.ms'], context.platform.clock)
     this.#driver = driver
     this.#client = client
     this.#settings = settings
     this.#context = context
+    const tolerance = settings['mongo.errors.tolerance']
     this.#core = new CopyCore(context, {
       missingRowTimeoutMs: settings['missing.row.timeout.ms'],
-      setAside: this.#setAside,
+      onBadRecord: tolerance === '' ? 'report-if-kept' : tolerance === 'none' ? 'fail' : 'warn',
     })
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
     try {
-      await this.#core.write([...new Set([...this.#blocked.records, ...records])], this.#createWriter())
+      await this.#core.write(records, this.#createWriter())
     } catch (cause) {
       const error = classifyError(this.#driver, cause)
       throw isTransient(error) ? new RetriableError(error.message, { cause: error }) : error
     }
-    this.#blocked.throwIfOverdue()
   }
 
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
-    return this.#core.missing.limitOffsets(this.#blocked.limitOffsets(offsets))
+    return this.#core.limitOffsets(offsets)
   }
 
   close(partitions: readonly TopicPartition[]): void {
-    this.#core.missing.release(partitions)
-    this.#blocked.release(partitions)
+    this.#core.close(partitions)
   }
 
   stop(): Promise<void> {
@@ -193,9 +189,10 @@ export class MongoSinkTask implements SinkTask {
   /** Sends one command, and removes the writes that it has dealt with. */
   async #writeNext(namespace: string, target: Target): Promise<void> {
     const { writes } = target
+    const { blocked, missing } = this.#core
     const run = writes.slice(0, this.#countRun(writes))
     const { change, record } = run[0]!
-    if (change.kind === 'patch' && this.#blocked.queueBehind(namespace, run[0]!)) return void writes.shift()
+    if (change.kind === 'patch' && blocked.queueBehind(rowOf(namespace, run[0]!))) return void writes.shift()
     const result = await this.#send(target, run)
     const failure = result.writeConcernError ?? result.writeErrors?.[0]
     const error = failure && classifyError(this.#driver, new this.#driver.MongoServerError(failure))
@@ -205,17 +202,15 @@ export class MongoSinkTask implements SinkTask {
         { collection: namespace, offset: record.originalOffset },
         'skipped a partial update of a missing or different document',
       )
-      this.#blocked.settle(namespace, run[0]!)
-      this.#core.missing.add(namespace, keyJson.write(change.id), record)
+      blocked.settle(rowOf(namespace, run[0]!))
+      missing.add(namespace, keyJson.write(change.id), record)
       return void writes.shift()
     }
     assert(!failure || failure.index < run.length, 'a rejected write would count as written')
     for (const done of writes.splice(0, failure?.index ?? run.length)) {
-      const { kind, id } = done.change
       if (done.record !== writes[0]?.record) this.#core.settle(done.record)
-      if (done.record !== writes[0]?.record) this.#blocked.settle(namespace, done)
-      if (kind !== 'patch' && !this.#core.missing.isEmpty)
-        this.#core.missing.settle(namespace, kind === 'truncate' ? undefined : keyJson.write(id))
+      if (done.record !== writes[0]?.record && !blocked.isEmpty) blocked.settle(rowOf(namespace, done))
+      if (done.change.kind !== 'patch' && !missing.isEmpty) missing.settle(namespace, rowOf(namespace, done).key)
     }
     if (failure) await this.#handleRejection(namespace, target, failure)
   }
@@ -224,7 +219,7 @@ export class MongoSinkTask implements SinkTask {
     const write = target.writes.shift()!
     const { record, change } = write
     if (code === DUPLICATE_KEY && this.#settings['change.data.capture.handler'] !== '') {
-      const wasBlocked = this.#blocked.add(namespace, write, errmsg)
+      const wasBlocked = this.#core.blocked.add(rowOf(namespace, write), errmsg)
       // Two documents that have swapped their values block each other until the outdated form of one is gone.
       if (wasBlocked && change.kind === 'replace')
         await this.#send(target, [this.#toWrite(record, { kind: 'delete', id: change.id })])
@@ -232,7 +227,7 @@ export class MongoSinkTask implements SinkTask {
       target.writes.unshift({ ...write, needsTransaction: true })
     else if (RECORD_CODES.includes(code) || /shape \{_id/.test(errmsg)) {
       await this.#core.reject(record, { error: new DataError(errmsg) })
-      this.#blocked.settle(namespace, write)
+      this.#core.blocked.settle(rowOf(namespace, write))
     } else throw new ConnectError(`${namespace} rejects writes: ${errmsg}. Fix the collection, and restart the task`)
   }
 
@@ -269,13 +264,8 @@ export class MongoSinkTask implements SinkTask {
     })
     return end < 0 ? writes.length : Math.max(1, end)
   }
+}
 
-  readonly #setAside = async (record: SinkRecord, error: DataError): Promise<void> => {
-    const { canReportErrors, logger, properties } = this.#context
-    const tolerance = this.#settings['mongo.errors.tolerance']
-    const isWorkerTolerant = properties['errors.tolerance']?.trim().toLowerCase() === 'all'
-    if (tolerance === 'none' || (tolerance === '' && !canReportErrors)) throw error
-    if (tolerance === '' || (canReportErrors && isWorkerTolerant)) await this.#context.reportError(record, error)
-    else logger.warn({ error }, 'skipped a record')
-  }
+function rowOf(table: string, { record, change }: Write) {
+  return { record, table, key: change.kind === 'truncate' ? undefined : keyJson.write(change.id) }
 }

@@ -79,7 +79,7 @@ it.each([
 ])('decides about a %o with stopsTables=%s', async (Failure, stopsTables, expected) => {
   const outcomes: string[] = []
   const context = { ...testContext(), reportGap: () => void outcomes.push('stopped') }
-  const core = new CopyCore(context, { stopsTables, setAside: () => void outcomes.push('set aside') })
+  const core = new CopyCore(context, { stopsTables, onBadRecord: async () => void outcomes.push('set aside') })
   const writer = { ...createTarget().writer, add: () => Promise.reject(new Failure('no')) }
   await core.write(events('c:users'), writer).catch(() => outcomes.push('thrown'))
   expect(outcomes).toEqual([expected])

@@ -1,6 +1,7 @@
 import { ConnectError, DataError } from '@ottla/connect-data'
-import type { SinkContext, TopicPartition } from '../define/connector.ts'
+import type { PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
+import { BlockedWrites } from './blocked-writes.ts'
 import { type Change, decodeChange } from './change.ts'
 import { MissingRows } from './missing-rows.ts'
 import { readReplacement } from './replacement.ts'
@@ -8,13 +9,20 @@ import { StoppedTopics } from './stopped-topics.ts'
 import { TableMismatchError } from './table-mismatch.ts'
 import { type Target, TargetOwners } from './target-owners.ts'
 
+/**
+ * What a sink's settings do with a bad record. A function keeps the record itself, or throws.
+ *
+ * - `report` leaves it to `errors.tolerance`. `report-if-kept` fails if no dead letter queue or error log would get it.
+ * - `warn` and `ignore` skip it, and also report it if the worker tolerates errors.
+ */
+export type BadRecordPolicy = 'fail' | 'report' | 'report-if-kept' | 'warn' | 'ignore' | (() => Promise<void>)
+
 /** A DataError concerns one record, a TableMismatchError its table, and any other error the task. */
 export interface WriteFailure {
   readonly error: unknown
   /** The table to name in the message. */
   readonly table?: string | undefined
-  /** Replaces the option `setAside` for this failure. */
-  readonly setAside?: CopyOptions['setAside']
+  readonly onBadRecord?: BadRecordPolicy
 }
 
 /** Writes one batch. `flush` passes the failures of single records to `CopyCore.reject`; the other methods throw them. */
@@ -38,20 +46,21 @@ export interface CopyWriter {
   /** Writes the buffered changes, and empties the buffer. */
   flush(): Promise<void>
   /** Translates the errors of the sink's driver. */
-  classify?(error: unknown): WriteFailure
+  classify?(error: unknown, record: SinkRecord): WriteFailure
 }
 
 export interface CopyOptions {
   /** Whether a failure of a record or a table stops only that table. */
   readonly stopsTables?: boolean | undefined
   readonly missingRowTimeoutMs?: number
-  /** Applies the sink's own settings for bad records, and throws to fail the task. Only `error` has the position. */
-  readonly setAside?: (record: SinkRecord, error: DataError, cause: DataError) => void | Promise<void>
+  /** For failures that name no policy. The default is `report-if-kept`. */
+  readonly onBadRecord?: BadRecordPolicy
 }
 
 /** The decisions of a sink that keeps a copy: what a record means, who may write a target, and what a failure stops. */
 export class CopyCore {
   readonly missing: MissingRows
+  readonly blocked: BlockedWrites
   readonly owners: TargetOwners
   readonly stopped: StoppedTopics | undefined
   readonly #context: SinkContext
@@ -61,6 +70,7 @@ export class CopyCore {
 
   constructor(context: SinkContext, options: CopyOptions = {}) {
     this.missing = new MissingRows(options.missingRowTimeoutMs ?? -1, context)
+    this.blocked = new BlockedWrites(options.missingRowTimeoutMs ?? -1, context.platform.clock)
     this.owners = new TargetOwners(context)
     this.stopped = options.stopsTables ? new StoppedTopics(context) : undefined
     this.#context = context
@@ -72,7 +82,18 @@ export class CopyCore {
     await this.stopped?.open(partitions)
   }
 
-  async write(records: readonly SinkRecord[], writer: CopyWriter): Promise<void> {
+  /** The task's `preCommit`. */
+  limitOffsets(offsets: readonly PartitionOffset[]): PartitionOffset[] {
+    return this.missing.limitOffsets(this.blocked.limitOffsets(offsets))
+  }
+
+  close(partitions: readonly TopicPartition[]): void {
+    this.missing.release(partitions)
+    this.blocked.release(partitions)
+  }
+
+  async write(batch: readonly SinkRecord[], writer: CopyWriter): Promise<void> {
+    const records = this.blocked.isEmpty ? batch : [...new Set([...this.blocked.records, ...batch])]
     let flushedCount = 0
     for (const [index, record] of records.entries()) {
       if (this.#settled.has(record)) continue
@@ -85,12 +106,13 @@ export class CopyCore {
         const pending = this.#admit(record, writer)
         if (pending !== undefined) await pending
       } catch (error) {
-        await this.reject(record, writer.classify?.(error) ?? { error })
+        await this.reject(record, writer.classify?.(error, record) ?? { error })
       }
       if (writer.isFull?.()) await writer.flush()
     }
     await writer.flush()
     this.#settled = new WeakSet()
+    this.blocked.throwIfOverdue()
     this.missing.throwIfOverdue()
   }
 
@@ -100,17 +122,28 @@ export class CopyCore {
   }
 
   /** Stops the record's table, sets the record aside, or throws the error that ends the batch. */
-  async reject(record: SinkRecord, { error, table, setAside = this.#options.setAside }: WriteFailure): Promise<void> {
+  async reject(
+    record: SinkRecord,
+    { error, table, onBadRecord = this.#options.onBadRecord }: WriteFailure,
+  ): Promise<void> {
     if (!(error instanceof DataError || error instanceof TableMismatchError)) throw error
     const position = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
     const message = `the record at ${position} cannot be written${table ? ` to ${table}` : ''}: ${error.message}`
     if (this.stopped !== undefined) await this.stopped.stop(record, message)
     else if (!(error instanceof DataError)) throw new ConnectError(message)
-    else if (setAside !== undefined) await setAside(record, new DataError(message), error)
-    // Without a dead letter queue or an error log, the record would be lost silently.
-    else if (!this.#context.canReportErrors) throw new DataError(message)
-    else await this.#context.reportError(record, new DataError(message))
+    else await this.#setAside(record, new DataError(message), onBadRecord ?? 'report-if-kept')
     this.settle(record)
+  }
+
+  async #setAside(record: SinkRecord, error: DataError, policy: BadRecordPolicy): Promise<void> {
+    const { canReportErrors, logger, properties } = this.#context
+    if (typeof policy === 'function') return policy()
+    if (policy === 'fail' || (policy === 'report-if-kept' && !canReportErrors)) throw error
+    if (policy === 'warn' || policy === 'ignore') {
+      logger[policy === 'warn' ? 'warn' : 'debug']({ error }, 'skipped a record')
+      if (properties['errors.tolerance']?.trim().toLowerCase() !== 'all') return
+    }
+    await this.#context.reportError(record, error)
   }
 
   #admit(record: SinkRecord, writer: CopyWriter): void | Promise<void> {

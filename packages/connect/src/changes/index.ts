@@ -1,5 +1,6 @@
 export { type Change, decodeChange, kindOfCaptured, kindOfEvent } from './change.ts'
 export { CopyCore, type CopyWriter, type WriteFailure } from './copy-core.ts'
 export { missingRowTimeout } from './missing-rows.ts'
+export { keySchemaOf } from './replacement.ts'
 export { TableMismatchError } from './table-mismatch.ts'
 export type { Target } from './target-owners.ts'

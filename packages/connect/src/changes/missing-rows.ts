@@ -2,6 +2,7 @@ import { ConnectError } from '@ottla/connect-data'
 import { z } from 'zod'
 import type { ConnectorContext, PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
+import { holdBack, isSamePartition, positionOf } from './held-offsets.ts'
 
 const ROWS_MAX = 100_000
 
@@ -41,15 +42,11 @@ export class MissingRows {
     return this.#rows.size === 0
   }
 
-  add(
-    table: string,
-    key: string,
-    { originalTopic: topic, originalPartition: partition, originalOffset: offset }: SinkRecord,
-  ): void {
+  add(table: string, key: string, record: SinkRecord): void {
     const id = `${table}\0${key}`
     if (this.#timeoutMs < 0 || this.#rows.has(id)) return
     const sinceMs = this.#context.platform.clock.monotonicMs()
-    this.#rows.set(id, { table, topic, partition, offset, sinceMs, holdsCommit: true })
+    this.#rows.set(id, { table, ...positionOf(record), sinceMs, holdsCommit: true })
   }
 
   /** Notes that a row was written whole or deleted. Without a key, the table was truncated. */
@@ -77,13 +74,7 @@ export class MissingRows {
       })
       return [...offsets]
     }
-    return offsets.map((one) => ({
-      ...one,
-      offset: rows.reduce(
-        (least, row) => (isSamePartition(one, row) ? Math.min(least, row.offset) : least),
-        one.offset,
-      ),
-    }))
+    return holdBack(offsets, rows)
   }
 
   throwIfOverdue(): void {
@@ -95,8 +86,4 @@ export class MissingRows {
       `the record at ${topic}-${partition}, offset ${offset} updates a row that is missing or different in ${table}, and it lacks the row's unchanged values, such as large (TOAST) ones. No later record has completed or deleted ${this.#rows.size} such rows. Take a snapshot of the source and restart the task, or change missing.row.timeout.ms`,
     )
   }
-}
-
-function isSamePartition(one: TopicPartition, other: TopicPartition): boolean {
-  return one.partition === other.partition && one.topic === other.topic
 }

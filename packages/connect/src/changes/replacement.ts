@@ -1,5 +1,5 @@
 /** The header with which a truncate event announces that its table is read again. Other consumers see a truncation. */
-import { schemas } from '@ottla/connect-data'
+import { type ConnectSchema, DataError, schemas } from '@ottla/connect-data'
 import type { ConnectHeader } from '../record.ts'
 
 const HEADER = '__ottla.replace'
@@ -27,4 +27,14 @@ export function readReplacement(headers: readonly ConnectHeader[]): Replacement 
   const fields = new URLSearchParams(String(value instanceof Uint8Array ? Buffer.from(value) : (value ?? '')))
   const scope = SCOPES.find((one) => one === fields.get('scope'))
   return scope && { scope, keyNames: fields.getAll('key') }
+}
+
+/** Returns the schema of the keys that follow a replacement. */
+export function keySchemaOf({ keyNames }: Replacement, row: ConnectSchema | null): ConnectSchema {
+  const fields = keyNames.map((name) => {
+    const schema = row?.fields?.find((field) => field.name === name)?.schema
+    if (schema === undefined && name !== ROW_NUMBER) throw new DataError(`the rows lack the key's field ${name}`)
+    return { name, schema: schema ?? schemas.int64() }
+  })
+  return { type: 'struct', fields }
 }

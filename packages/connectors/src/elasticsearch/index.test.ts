@@ -166,7 +166,9 @@ describe('with scripted responses', () => {
     )
     await task.put(documents('a', 'b', 'c', 'd'))
     expect(ids()).toEqual(['abc', 'abc', 'bc', 'd'])
-    expect(errors).toEqual(['orders-0 at offset 0: the server answered 400 some_exception: why'])
+    expect(errors).toEqual([
+      'the record at orders-0, offset 0 cannot be written: the server answered 400 some_exception: why',
+    ])
   })
 
   test('writes a declared double with a fraction, and never turns NaN into null', async () => {
@@ -196,7 +198,7 @@ describe('with scripted responses', () => {
   test.each<[(number | number[])[], string]>([
     [[[429], [429]], 'after 1 of max.retries'],
     [[401], '401 Unauthorized'],
-    [[[403]], 'offset 0: the server answered 403'],
+    [[[403]], 'offset 0 cannot be written: the server answered 403'],
     [[200], 'did not return an Elasticsearch response'],
   ])('fails on %j, even if malformed documents are ignored', async (answers, message) => {
     const task = await start((await scripted(...answers)).url, {
@@ -348,6 +350,8 @@ describe.skipIf(serverUrl === '')('with a real server', { tags: 'databases' }, (
       [{ a: 1 }, { a: 'x' }, { b: 2 }, null].map((value, offset) => sinkRecord(offset, { topic, key: 'k', value })),
     )
     expect(await get('_source/k')).toEqual({ a: 1, b: 2 })
-    expect(errors).toEqual([expect.stringMatching(/offset 1: the server answered 400 \w+_parsing_exception/)])
+    expect(errors).toEqual([
+      expect.stringMatching(/offset 1 cannot be written: the server answered 400 \w+_parsing_exception/),
+    ])
   })
 })

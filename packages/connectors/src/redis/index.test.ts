@@ -100,7 +100,9 @@ describe.skipIf(!hasRedis)('the Redis sink', { tags: 'databases' }, () => {
     const task = await start()
     await task.put(history)
     expect(await cli('-n', '1', 'mget', 'a', 'b', 'c')).toBe('2\n\nKöln')
-    await expect(task.put([sinkRecord(9, { key: 'a', value: { id: 1 } })])).rejects.toThrow('offset 9: the value is')
+    await expect(task.put([sinkRecord(9, { key: 'a', value: { id: 1 } })])).rejects.toThrow(
+      'offset 9 cannot be written: the value is',
+    )
   })
 
   test('reports a placeholder that overwrites a large value', async () => {

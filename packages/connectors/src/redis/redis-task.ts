@@ -13,7 +13,6 @@ import { CopyCore, type CopyWriter } from '@ottla/connect/internal/changes'
 import { messageOf } from '@ottla/platform'
 import { Cluster, Redis } from 'ioredis'
 import { tlsOptions } from '../http/tls-options.ts'
-import { reportBadRecord } from '../records/bad-record.ts'
 import { checkKey } from '../records/check-key.ts'
 import { checkPlaceholder } from '../records/check-placeholder.ts'
 import type { RedisSettings } from './settings.ts'
@@ -30,7 +29,7 @@ export async function startRedisSink(settings: RedisSettings, context: SinkConte
     client?.disconnect()
     client = undefined
   }
-  const core = new CopyCore(context, { setAside: (record, _error, cause) => reportBadRecord(context, record, cause) })
+  const core = new CopyCore(context, { onBadRecord: 'report' })
   const flush = async (changes: ReadonlyMap<string, Change>) => {
     if (changes.size === 0) return
     for (const [, value] of changes.values()) if (value !== null) checkPlaceholder(context, value)

@@ -260,7 +260,7 @@ export class Session {
   #reject(writer: TableWriter | undefined, record: SinkRecord, cause: Error): Promise<void> {
     this.#lastRejected = record.consumed
     const error = new DataError(shorten(cause.message, CAUSE_LENGTH_MAX))
-    return this.#core.reject(record, { error, setAside: () => this.#setAside(writer, record, cause) })
+    return this.#core.reject(record, { error, onBadRecord: () => this.#setAside(writer, record, cause) })
   }
 
   async #setAside(writer: TableWriter | undefined, record: SinkRecord, error: Error): Promise<void> {

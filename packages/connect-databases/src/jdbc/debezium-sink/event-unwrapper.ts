@@ -6,8 +6,8 @@ import {
   schemas,
   type TaskContext,
 } from '@ottla/connect'
-import { getOwn, type Replacement, ROW_NUMBER } from '@ottla/connect/formats'
-import type { Change } from '@ottla/connect/internal/changes'
+import { getOwn } from '@ottla/connect/formats'
+import { type Change, keySchemaOf } from '@ottla/connect/internal/changes'
 import { type SinkVariant, TRUNCATION } from '../sink/sink-variant.ts'
 import { type DebeziumSinkSettings, tableFormatOf } from './settings.ts'
 
@@ -60,15 +60,6 @@ export function eventUnwrapper(settings: DebeziumSinkSettings, context?: TaskCon
       return { ...row, keySchema: keySchemaOf(replacement, schema), key: {}, valueSchema, value: {} }
     },
   } satisfies SinkVariant
-}
-
-function keySchemaOf({ keyNames }: Replacement, row: ConnectSchema | null): ConnectSchema {
-  const fields = keyNames.map((name) => {
-    const schema = row?.fields?.find((field) => field.name === name)?.schema
-    if (schema === undefined && name !== ROW_NUMBER) throw new DataError(`the rows lack the key's field ${name}`)
-    return { name, schema: schema ?? schemas.int64() }
-  })
-  return { type: 'struct', fields }
 }
 
 function tableNamer(format: string, join: (parts: ConnectValue[]) => string) {

@@ -95,7 +95,7 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   preCommit(offsets: readonly PartitionOffset[]): PartitionOffset[] {
-    return this.#core.missing.limitOffsets(offsets)
+    return this.#core.limitOffsets(offsets)
   }
 
   /** The previous owner of a partition may have added columns. */
@@ -105,7 +105,7 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   close(partitions: readonly TopicPartition[]): void {
-    this.#core.missing.release(partitions)
+    this.#core.close(partitions)
   }
 
   stop(): Promise<void> {
