@@ -18,6 +18,8 @@ export interface Minio {
   createBucket(name: string): Promise<void>
   /** Creates a bucket, and returns the broker settings that use it, through a proxy at `endpoint` if one is given. */
   createStore(bucket: string, endpoint?: string): Promise<Record<string, string>>
+  /** Kills the server, and returns a new one with the same port and data, which accepts only this secret. */
+  restart(secretAccessKey: string): Promise<Minio>
   /** Stops the server and removes its data. */
   stop(): Promise<void>
 }
@@ -49,9 +51,13 @@ export async function startMinio(): Promise<Minio> {
   }
 }
 
-async function launch(file: string, port: number): Promise<Minio> {
-  const directory = mkdtempSync(join(tmpdir(), 'ottla-minio-'))
-  const credentials = { accessKeyId: 'ottla-test', secretAccessKey: 'ottla-test-secret' }
+async function launch(
+  file: string,
+  port: number,
+  secretAccessKey = 'ottla-test-secret',
+  directory = mkdtempSync(join(tmpdir(), 'ottla-minio-')),
+): Promise<Minio> {
+  const credentials = { accessKeyId: 'ottla-test', secretAccessKey }
   const address = `127.0.0.1:${port}`
   const env = {
     HOME: directory,
@@ -75,11 +81,15 @@ async function launch(file: string, port: number): Promise<Minio> {
   process.once('exit', kill)
   const [endpoint, region] = [`http://${address}`, 'us-east-1']
   const client = new S3Client({ endpoint, region, credentials, forcePathStyle: true, defaultsMode: 'standard' })
-  const stop = async () => {
+  const end = async () => {
     client.destroy()
     process.off('exit', kill)
     kill()
     await exited
+  }
+  const restart = (secret: string) => end().then(() => launch(file, port, secret, directory))
+  const stop = async () => {
+    await end()
     rmSync(directory, { recursive: true, force: true })
   }
   while (!(await isReady(endpoint))) {
@@ -100,7 +110,7 @@ async function launch(file: string, port: number): Promise<Minio> {
       'rsm.config.storage.aws.secret.access.key': credentials.secretAccessKey,
     }
   }
-  return { endpoint, region, ...credentials, client, createBucket, createStore, stop }
+  return { endpoint, region, ...credentials, client, createBucket, createStore, restart, stop }
 }
 
 function isReady(endpoint: string): Promise<boolean> {

@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { adopt, lastLines, runProgram } from '../child-program.ts'
@@ -17,9 +17,9 @@ export class AppProcess {
   readonly #exited: Promise<void>
   #hasExited = false
 
-  constructor(name: string, file: string, args: readonly string[]) {
+  constructor(name: string, file: string, args: readonly string[], options: Pick<SpawnOptions, 'cwd' | 'env'> = {}) {
     this.name = name
-    this.#child = spawn(file, args, { stdio: ['ignore', 'pipe', 'pipe'] })
+    this.#child = spawn(file, args, { ...options, stdio: ['ignore', 'pipe', 'pipe'] })
     adopt(this.#child)
     const keep = (chunk: unknown) => {
       this.output = (this.output + String(chunk)).slice(-OUTPUT_CHARS_MAX)
@@ -37,6 +37,10 @@ export class AppProcess {
 
   get pid(): number {
     return this.#child.pid!
+  }
+
+  get isRunning(): boolean {
+    return !this.#hasExited
   }
 
   requireAlive(): void {
