@@ -918,11 +918,39 @@ importers:
         specifier: 'catalog:'
         version: 3.3.6
 
+  examples/archive:
+    devDependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+
+  examples/cluster:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+    devDependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.1.2
+        version: 7.1.2
+
   examples/first-minute:
     dependencies:
       '@ottla/client':
         specifier: workspace:*
         version: link:../../packages/client
+
+  examples/live-view:
+    devDependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
 
   examples/nestjs:
     dependencies:
@@ -978,6 +1006,40 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../../packages/client
+
+  examples/replica:
+    devDependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+
+  examples/service:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+    devDependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+      '@ottla/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+      typescript:
+        specifier: 7.1.2
+        version: 7.1.2
 
   examples/sql:
     devDependencies:
@@ -2472,12 +2534,18 @@ importers:
       '@ottla/tiered-storage':
         specifier: workspace:*
         version: link:../../packages/tiered-storage
+      avsc:
+        specifier: 'catalog:'
+        version: 5.7.9
       commander:
         specifier: 'catalog:'
         version: 14.0.3
       hyparquet:
         specifier: 'catalog:'
         version: 1.35.0
+      pg:
+        specifier: 'catalog:'
+        version: 8.23.1
       s3rver:
         specifier: 'catalog:'
         version: 3.7.1
@@ -2485,6 +2553,9 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
     devDependencies:
+      '@types/pg':
+        specifier: 'catalog:'
+        version: 8.23.1
       axe-core:
         specifier: 'catalog:'
         version: 4.14.1

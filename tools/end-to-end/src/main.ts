@@ -7,6 +7,7 @@ import { takePictures } from './console/pictures.ts'
 import { addDeployCommands } from './deploy/commands.ts'
 import { transformExactlyOnce } from './eos/index.ts'
 import { fillTheDisk } from './full-disk/index.ts'
+import { addJobsCommand } from './jobs/commands.ts'
 import { killUnderLoad } from './kill/index.ts'
 import { loseDisks } from './lost-disk/index.ts'
 import { fillController } from './quorum/full-controller.ts'
@@ -213,6 +214,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     })
 
   addReplicationCommand(program, say)
+  addJobsCommand(program, say)
 
   program
     .command('soak')

@@ -66,6 +66,14 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     ),
   },
   { name: 'service-faults', steps: endToEnd('sql', 'streams', 'registry', 'connect', 'connectors') },
+  ...['service', 'replica', 'live-view', 'archive', 'cluster'].map((job) => ({
+    name: `job-${job}`,
+    steps: endToEnd(`jobs ${job} --packed`),
+  })),
+  ...['service', 'live-view'].map((job) => ({
+    name: `job-${job}-kafka`,
+    steps: endToEnd(`jobs ${job} --kafka 4.4.0`),
+  })),
   { name: 'upgrade-brokers', steps: endToEnd('upgrade') },
   {
     name: 'upgrade-services',

@@ -1,0 +1,3 @@
+#!/bin/sh
+# Starts a node. Run it in the node's directory.
+exec ottla broker start server.properties "$@"

@@ -1,0 +1,1 @@
+ottla sync create shop --from "$SOURCE_URL" --to "$TARGET_URL"

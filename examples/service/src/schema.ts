@@ -1,0 +1,12 @@
+import { json, topic } from '@ottla/client'
+import { z } from 'zod'
+
+export const Order = z.object({
+  id: z.string().min(1),
+  customer: z.string(),
+  cents: z.int().nonnegative(),
+  placed: z.date(),
+})
+export type Order = z.infer<typeof Order>
+
+export const orders = topic('orders', { value: json({ schema: Order }) })

@@ -1,0 +1,121 @@
+/** The events that work in the same way for all jobs. */
+import type { JobEvent, Scene } from './job.ts'
+import type { Feed } from './site/feed.ts'
+
+const OUTAGE_MS = 40_000
+/** Longer than `max.poll.interval.ms`, `delivery.timeout.ms` and the usual limits of retries. */
+export const LONG_OUTAGE_MS = 360_000
+export const MONTH_MS = 30 * 86_400_000
+/** A client may learn of new partitions only after `metadata.max.age.ms`, which is five minutes. */
+export const NEW_PARTITIONS_WITHIN_MS = 420_000
+
+export const runQuietly: JobEvent = ({ observer }) => observer.watch(3000)
+
+/** Stops everything, and starts each part well before those that it depends on, which were added to the site first. */
+export const restartAll: JobEvent = async ({ site, observer }) => {
+  observer.allowAnyStatus()
+  const parts = site.partNames.reverse().map((name) => site.disturb(name))
+  for (const part of parts) await part.stop()
+  for (const part of parts) {
+    await part.start()
+    await observer.watch(15_000)
+  }
+}
+
+/** Takes a part away. The status must name it, by `cause` or by its port. */
+export function takeAway(name: string, cause: RegExp, durationMs = OUTAGE_MS): JobEvent {
+  return async ({ site, observer }) => {
+    const part = site.disturb(name)
+    observer.allowAnyStatus()
+    await part.stop()
+    await Promise.all([
+      observer.expectStatus(new RegExp(`${cause.source}|:${part.port}\\b`, 'i')),
+      observer.watch(durationMs),
+    ])
+    observer.allowAnyStatus()
+    await part.start()
+  }
+}
+
+/** Takes the registry away. Running parts have cached their schemas, so `restarted` start again during the outage. */
+export function takeRegistryAway(...restarted: string[]): JobEvent {
+  return async ({ site, observer }) => {
+    observer.allowAnyStatus()
+    const registry = site.disturb('registry')
+    await registry.stop()
+    for (const part of restarted.map((name) => site.disturb(name))) {
+      await part.stop()
+      await part.start()
+      await part.ready?.()
+    }
+    await Promise.all([observer.expectStatus(/registry/i), observer.watch(OUTAGE_MS)])
+    observer.allowAnyStatus()
+    await registry.start()
+  }
+}
+
+export const killEach: JobEvent = async ({ site, observer }) => {
+  for (const name of site.partNames.filter((name) => site.part(name).kill !== undefined)) {
+    await observer.watch(2000)
+    observer.allowAnyStatus()
+    const part = site.disturb(name)
+    await part.kill?.()
+    await observer.watch(2000)
+    await part.start()
+    await part.ready?.()
+    await observer.expectHealthy().catch((error: Error) => {
+      error.message = `after the kill of ${name}, ${error.message}`
+      throw error
+    })
+  }
+}
+
+/** Restarts the parts one at a time. Another instance serves meanwhile, so readers must get no error. */
+export async function restartInTurn({ site, observer }: Scene, ...names: string[]): Promise<void> {
+  observer.allowAnyStatus()
+  for (const part of names.map((name) => site.part(name))) {
+    await observer.watch(5000)
+    await part.stop()
+    await part.start()
+    await part.ready?.()
+  }
+}
+
+/** Makes a server reject the job's password for 20 seconds. */
+export async function rejectPassword(
+  { observer }: Scene,
+  password: string,
+  setPassword: (password: string) => Promise<unknown>,
+): Promise<void> {
+  observer.allowAnyStatus()
+  await setPassword('changed-by-mistake')
+  await observer.watch(20_000)
+  await setPassword(password)
+}
+
+export function expectDeadLetters({ site, observer }: Scene, topic: string, count: number): Promise<void> {
+  return observer.eventually(async () => {
+    const { code, stdout, output } = await site.attempt(`ottla dead-letters list ${topic} -o json`)
+    const sources: { pending: number; replayed: number }[] = code === 0 ? JSON.parse(stdout) : []
+    const found = sources.reduce((sum, { pending, replayed }) => sum + pending + replayed, 0)
+    return found === count ? undefined : `${topic} should have ${count} dead letters: ${output}`
+  }, 90_000)
+}
+
+/**
+ * Ends a backfill, after retention has had time to act. The job must have begun with old records, because a single new
+ * one keeps its whole segment.
+ */
+export const endBackfill: JobEvent<{ feed: Feed }> = async ({ job, observer }) => {
+  await observer.withoutWrites(() => observer.watch(15_000))
+  job.feed.ageMs = 0
+}
+
+export function addPartitions(topic: string): JobEvent {
+  return async ({ site, observer }) => {
+    observer.allowAnyStatus()
+    await site.run(`ottla topics alter ${topic} --partitions 5`)
+    await observer.watch(15_000)
+    await observer.expectResult(NEW_PARTITIONS_WITHIN_MS)
+  }
+}

@@ -1,0 +1,7 @@
+import { archive } from './archive.ts'
+import { cluster } from './cluster.ts'
+import { liveView } from './live-view.ts'
+import { replica } from './replica.ts'
+import { service } from './service.ts'
+
+export const jobs = [service, replica, liveView, archive, cluster]

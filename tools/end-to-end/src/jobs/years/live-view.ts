@@ -1,0 +1,151 @@
+import {
+  killEach,
+  LONG_OUTAGE_MS,
+  rejectPassword,
+  restartAll,
+  restartInTurn,
+  runQuietly,
+  takeAway,
+  takeRegistryAway,
+} from '../events.ts'
+import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
+import type { Row } from '../observer.ts'
+import { createDatabase, PASSWORD, startDatabaseServer } from '../site/databases.ts'
+import { readHealth, startBroker, startRegistry, startSqlServer, startWorker } from '../site/servers.ts'
+import { COUNTRIES, Shop } from '../site/shop.ts'
+import type { Site } from '../site/site.ts'
+
+const APPLY = 'ottla apply kafka.yaml --yes'
+/** These read the column `discount` through JSON, because only some cells add it. */
+const REVENUE = `
+  SELECT country, concat_ws(' ', count(*), sum(amount)::float8, sum((to_jsonb(items) ->> 'discount')::numeric)::float8)
+  FROM items JOIN orders ON orders.id = order_id JOIN customers ON customers.id = customer_id
+  GROUP BY country`
+const REPORT = `SELECT country, concat_ws(' ', items, total::float8, (to_jsonb(revenue) ->> 'discount')::float8) FROM revenue`
+const LOOKUP = `SELECT * FROM revenue WHERE country IN (${COUNTRIES.map((name) => `'${name}'`)});`
+
+async function start(site: Site, { isWithoutAsserts = false } = {}) {
+  const server = await startDatabaseServer(site)
+  const source = await createDatabase(site, server, 'source', 'shop')
+  const target = await createDatabase(site, server, 'target', 'reports')
+  await source.query(site.read('shop.sql'))
+  const shop = new Shop(source)
+  await shop.fill(100)
+  await startBroker(site)
+  await startRegistry(site)
+  await startWorker(site)
+  const sqlUrls = [await startSqlServer(site)]
+  Object.assign(site.env, {
+    SOURCE_HOST: '127.0.0.1',
+    SOURCE_PORT: String(source.port),
+    SOURCE_PASSWORD: PASSWORD,
+    TARGET_HOST: '127.0.0.1',
+    TARGET_PORT: String(target.port),
+    TARGET_PASSWORD: PASSWORD,
+  })
+  if (isWithoutAsserts) site.write('revenue.sql', site.read('revenue.sql').replace(/^ASSERT .*/gm, ''))
+  await site.run(APPLY)
+  return {
+    source,
+    target,
+    shop,
+    sqlUrls,
+    write: () => shop.step(),
+    expected: () => source.query(REVENUE),
+    readers: [
+      { name: 'the report', needs: [], intervalMs: 1000, read: () => target.query(REPORT) },
+      { name: 'the lookup', needs: ['sql', 'broker'], intervalMs: 1000, read: () => lookUp(sqlUrls) },
+    ],
+    status: () => readHealth(site),
+  }
+}
+
+/** Tries the servers in turn, as a load balancer does. */
+async function lookUp([url, ...others]: readonly string[]): Promise<Row[]> {
+  try {
+    const response = await fetch(`${url}/query-stream`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json', accept: 'application/json' },
+      body: JSON.stringify({ sql: LOOKUP }),
+      signal: AbortSignal.timeout(60_000),
+    })
+    const text = await response.text()
+    const rows: unknown[] = response.ok ? JSON.parse(text).slice(1) : []
+    if (!response.ok || !rows.every(Array.isArray)) throw new Error(text)
+    return rows.map(([country, ...values]) => [country, values.join(' ')])
+  } catch (error) {
+    if (others.length === 0) throw error
+    return lookUp(others)
+  }
+}
+
+type ViewEvent = JobEvent<Awaited<ReturnType<typeof start>>>
+
+function addColumn(clause: string): ViewEvent {
+  return async ({ site, job, observer }) => {
+    observer.allowAnyStatus()
+    await job.source.query(`ALTER TABLE items ADD discount numeric(10, 2) ${clause}`)
+    await job.source.query('UPDATE items SET discount = 2.25 WHERE order_id < 120')
+    await observer.watch(15_000)
+    site.edit('revenue.sql', 'AS total', 'AS total, SUM(discount) AS discount')
+    await site.run(APPLY)
+  }
+}
+
+const addPartitions: ViewEvent = async ({ site, observer }) => {
+  observer.allowAnyStatus()
+  await site.run('ottla topics alter shop.public.items --partitions 3')
+  // The worker would otherwise use the new partitions only after five minutes.
+  await site.run('ottla connect restart shop-changes')
+  await observer.watch(20_000)
+}
+
+/** A decimal has no NaN. The status must report the row's table, and the corrected row must arrive. */
+const writeBadValue: ViewEvent = async ({ job, observer }) => {
+  await job.source.query("INSERT INTO items (id, order_id, amount) VALUES (99, 1, 'NaN')")
+  await observer.expectStatus(/items/)
+  observer.allowAnyStatus()
+  await job.source.query('UPDATE items SET amount = 1 WHERE id = 99')
+}
+
+const cell = cellsOf(start)
+
+export const liveView: Job = {
+  name: 'live-view',
+  size: { files: ['kafka.yaml', 'revenue.sql'], unit: 'lines', limit: 60 },
+  year: {
+    // A job should need no statement that only works around the order of `apply`.
+    'set-up': cell(runQuietly, { isWithoutAsserts: true }),
+    restart: cell(restartAll),
+    'broker-away': cell(takeAway('broker', /broker/)),
+    'registry-away': cell(takeRegistryAway('worker', 'sql')),
+    'source-away': cell(takeAway('source', /shop-changes.*(database|PostgreSQL)/)),
+    'target-away': cell(takeAway('target', /revenue-db.*(database|PostgreSQL)/)),
+    'store-away': 'It uses no object store.',
+    'long-outage': cell(takeAway('broker', /broker/, LONG_OUTAGE_MS)),
+    kill: cell(killEach),
+    'rolling-deploy': cell(async (scene) => {
+      scene.observer.allowAnyStatus()
+      await startWorker(scene.site, 'worker-2')
+      scene.job.sqlUrls.push(await startSqlServer(scene.site, 'sql-2'))
+      await restartInTurn(scene, 'worker', 'worker-2', 'sql', 'sql-2')
+    }),
+    'wrong-password': cell(async (scene) => {
+      await rejectPassword(scene, PASSWORD, scene.job.target.setPassword)
+      await rejectPassword(scene, PASSWORD, scene.job.source.setPassword)
+    }),
+    'new-secret': cell(async ({ site, job, observer }) => {
+      observer.allowAnyStatus()
+      for (const database of [job.source, job.target]) await database.setPassword('second-secret')
+      Object.assign(site.env, { SOURCE_PASSWORD: 'second-secret', TARGET_PASSWORD: 'second-secret' })
+      await observer.watch(5000)
+      await site.run(APPLY)
+    }),
+    'new-field': cell(addColumn('')),
+    'new-field-default': cell(addColumn('NOT NULL DEFAULT 1.50')),
+    'more-partitions': cell(addPartitions),
+    'bad-record': cell(writeBadValue),
+    backfill: cell(({ job, observer }) => job.shop.backfill().then(() => observer.watch(10_000))),
+    ...withoutClusterEvents,
+  },
+}
