@@ -1,4 +1,4 @@
-import { json, topic } from '@ottla/client'
+import { json, string, topic } from '@ottla/client'
 import { z } from 'zod'
 
 export const Order = z.object({
@@ -9,4 +9,4 @@ export const Order = z.object({
 })
 export type Order = z.infer<typeof Order>
 
-export const orders = topic('orders', { value: json({ schema: Order }) })
+export const orders = topic('orders', { key: string(), value: json({ schema: Order }) })

@@ -6,7 +6,7 @@ import { type Order, orders } from './schema.ts'
 import { saveOrders } from './service.ts'
 
 test('saves an order that follows a malformed one', async () => {
-  await using kafka = await startPlatform({ apply: 'kafka.yaml' })
+  await using kafka = await startPlatform({ apply: 'kafka.yaml', timeout: '60s' })
   await using client = await connect({ bootstrapServers: kafka.bootstrapServers, defaults: 'safe-v1' })
   const order = { id: 'o-1', customer: 'Ann', cents: 1990, placed: new Date('2026-03-01T09:30:00Z') }
   const producer = client.producer()

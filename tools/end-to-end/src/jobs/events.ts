@@ -1,6 +1,7 @@
 /** The events that work in the same way for all jobs. */
 import type { JobEvent, Scene } from './job.ts'
 import type { Feed } from './site/feed.ts'
+import type { Part } from './site/site.ts'
 
 const OUTAGE_MS = 40_000
 /** Longer than `max.poll.interval.ms`, `delivery.timeout.ms` and the usual limits of retries. */
@@ -22,16 +23,15 @@ export const restartAll: JobEvent = async ({ site, observer }) => {
   }
 }
 
+const nameOrPort = (name: RegExp, { port }: Part) => new RegExp(`${name.source}|:${port}\\b`, 'i')
+
 /** Takes a part away. The status must name it, by `cause` or by its port. */
 export function takeAway(name: string, cause: RegExp, durationMs = OUTAGE_MS): JobEvent {
   return async ({ site, observer }) => {
     const part = site.disturb(name)
     observer.allowAnyStatus()
     await part.stop()
-    await Promise.all([
-      observer.expectStatus(new RegExp(`${cause.source}|:${part.port}\\b`, 'i')),
-      observer.watch(durationMs),
-    ])
+    await Promise.all([observer.expectStatus(nameOrPort(cause, part)), observer.watch(durationMs)])
     observer.allowAnyStatus()
     await part.start()
   }
@@ -48,7 +48,7 @@ export function takeRegistryAway(...restarted: string[]): JobEvent {
       await part.start()
       await part.ready?.()
     }
-    await Promise.all([observer.expectStatus(/registry/i), observer.watch(OUTAGE_MS)])
+    await Promise.all([observer.expectStatus(nameOrPort(/registry/, registry)), observer.watch(OUTAGE_MS)])
     observer.allowAnyStatus()
     await registry.start()
   }

@@ -9,4 +9,78 @@ export interface FailingCell {
 }
 
 /** The cells that the product fails today. A listed cell that passes fails the run, so remove an entry with its cause. */
-export const failingCells: readonly FailingCell[] = []
+export const failingCells: readonly FailingCell[] = [
+  {
+    job: 'replica',
+    events: ['set-up'],
+    symptom: /the address is not of the form/,
+    cause: '`sync create` rejects a URL with a user and a parameter, such as the ?sslmode=require of hosted services.',
+  },
+  {
+    job: 'replica',
+    events: ['new-secret'],
+    symptom: /the sync shop exists/,
+    cause: '`ottla sync` has no command that changes a password.',
+  },
+  {
+    job: 'replica',
+    events: ['new-field', 'new-field-default', 'bad-record'],
+    symptom: /cannot drop table items/,
+    cause: "A migration or a repair drops the table's copy. The dashboard's view prevents that, so the table stops.",
+  },
+  {
+    job: 'live-view',
+    events: ['set-up'],
+    symptom: /The registry has no subject/,
+    cause: "`apply` does not wait for a capture connector's topics and schemas, so the script needs ASSERT statements.",
+  },
+  {
+    job: 'live-view',
+    events: ['new-field', 'new-field-default'],
+    symptom: /There is no column DISCOUNT/,
+    cause: 'A SQL table keeps the columns that it first inferred.',
+  },
+  {
+    job: 'live-view',
+    events: ['more-partitions'],
+    symptom: /wrong result/,
+    cause: 'The query stops, and its advice does not lead to the right result.',
+  },
+  {
+    job: 'live-view',
+    events: ['bad-record'],
+    symptom: /stopped task shop-changes.*not a valid decimal/,
+    cause:
+      'One NaN stops the capture of all tables. It stays in the log, so correcting the row and restarting does not help.',
+  },
+  {
+    job: 'archive',
+    events: ['new-field', 'new-field-default'],
+    symptom: /instead of .*,phone/,
+    cause: 'A SQL stream keeps the columns that it first inferred.',
+  },
+  {
+    job: 'cluster',
+    events: ['full-disk'],
+    symptom: /writes stalled/,
+    cause: 'A follower with a full disk stays in the ISR until replica.lag.time.max.ms has passed.',
+  },
+  {
+    job: 'cluster',
+    events: ['one-way-partition'],
+    symptom: /writes stalled/,
+    cause: 'A leader that its followers cannot reach keeps leading.',
+  },
+  {
+    job: 'cluster',
+    events: ['restore'],
+    symptom: /wrong result: \d+ missing \(o-/,
+    cause: "The snapshot's offsets are newer than the restored invoices, so the group skips restored orders.",
+  },
+  {
+    job: 'cluster',
+    events: ['size'],
+    symptom: /more than/,
+    cause: 'No command writes the certificates, secrets and settings of a cluster, so scripts do.',
+  },
+]

@@ -61,10 +61,10 @@ function explainWhyRunnable({ page, language, code, output }: CodeBlock): string
   return language === 'sh' && STARTS_BROKER.test(first) && usesBroker ? 'starts a broker and uses it' : undefined
 }
 
-/** The files that the page docs/start/NAME.md has the reader write must equal those in examples/NAME. */
+/** The files on the pages docs/start/NAME.md and docs/jobs/NAME.md must equal those in examples/NAME. */
 function findStaleCopy(tree: Tree, { page, marks, code }: CodeBlock): string | undefined {
   const file = marks.get('file')
-  if (file === undefined || !page.startsWith('docs/start/')) return undefined
+  if (file === undefined || !/^docs\/(start|jobs)\//.test(page)) return undefined
   const original = `examples/${posix.basename(page, '.md')}/${file}`
   return tree.read(original) === code ? undefined : `differs from ${original}`
 }

@@ -92,5 +92,14 @@ export async function startStore(site: Site, bucket: string) {
 /** Returns the problems of the cluster and its services, one in each line. */
 export async function readHealth(site: Site): Promise<Status> {
   const { code, stdout, output } = await site.attempt('ottla cluster health --services -o ndjson')
-  return { isClean: code === 0 && stdout.trim() === '', text: output }
+  const problems = stdout
+    .split('\n')
+    .filter(Boolean)
+    .map((line) =>
+      Object.values(JSON.parse(line))
+        .flat()
+        .filter((value) => value !== null)
+        .join(' '),
+    )
+  return { isClean: code === 0 && problems.length === 0, text: problems.join('\n') || output }
 }

@@ -67,7 +67,8 @@ async function start(site: Site, { ageMs = 0 } = {}) {
     },
     write: async () => ['view', 'purchase'].forEach(send),
     expected: async () => feed.expected(),
-    readers: [{ name: 'DuckDB', needs: ['store', 'catalog'], intervalMs: 4000, read }],
+    // The catalog asks the brokers for the caller's permissions.
+    readers: [{ name: 'DuckDB', needs: ['store', 'catalog', 'broker'], intervalMs: 4000, read }],
     status: () => readHealth(site),
   }
 }

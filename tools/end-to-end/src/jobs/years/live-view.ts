@@ -1,6 +1,7 @@
 import {
   killEach,
   LONG_OUTAGE_MS,
+  NEW_PARTITIONS_WITHIN_MS,
   rejectPassword,
   restartAll,
   restartInTurn,
@@ -92,20 +93,34 @@ function addColumn(clause: string): ViewEvent {
   }
 }
 
-const addPartitions: ViewEvent = async ({ site, observer }) => {
+/** If the query stops, this follows its advice word for word. */
+const addPartitions: ViewEvent = async ({ site, job, observer }) => {
+  site.excuse('sql')
   observer.allowAnyStatus()
   await site.run('ottla topics alter shop.public.items --partitions 3')
   // The worker would otherwise use the new partitions only after five minutes.
   await site.run('ottla connect restart shop-changes')
-  await observer.watch(20_000)
+  for (const endMs = performance.now() + NEW_PARTITIONS_WITHIN_MS; performance.now() < endMs; ) {
+    await observer.watch(10_000)
+    const { text: advice } = await job.status()
+    if (!advice.includes('SWAP WITH')) continue
+    const settings = advice.match(/SET '[^']+'='[^']+';/g) ?? []
+    const query = /SELECT country.*/s.exec(site.read('revenue.sql'))
+    site.write('rebuild.sql', `${settings.join('')} CREATE TABLE revenue_2 AS ${query}`)
+    await site.run('ottla sql -f rebuild.sql')
+    await observer.watch(30_000)
+    await site.run("ottla sql -e 'ALTER TABLE revenue SWAP WITH revenue_2;'")
+    return
+  }
 }
 
-/** A decimal has no NaN. The status must report the row's table, and the corrected row must arrive. */
-const writeBadValue: ViewEvent = async ({ job, observer }) => {
+/** A decimal has no NaN. The status must report the row's table, and the corrected row must arrive after a restart. */
+const writeBadValue: ViewEvent = async ({ site, job, observer }) => {
   await job.source.query("INSERT INTO items (id, order_id, amount) VALUES (99, 1, 'NaN')")
   await observer.expectStatus(/items/)
   observer.allowAnyStatus()
   await job.source.query('UPDATE items SET amount = 1 WHERE id = 99')
+  await site.run('ottla connect restart shop-changes')
 }
 
 const cell = cellsOf(start)
