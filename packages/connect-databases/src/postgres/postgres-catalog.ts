@@ -1,3 +1,4 @@
+import { tableKeyOf } from './key-columns.ts'
 import type { PostgresClient } from './postgres-client.ts'
 
 /** A PostgreSQL type, with domains resolved to their base types. */
@@ -32,8 +33,7 @@ const COLUMNS = `SELECT a.attname, a.attnum, a.atttypid, a.atttypmod, a.attnotnu
     a.attgenerated <> '', array_position(k.numbers, a.attnum)
   FROM pg_attribute a
   LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
-  LEFT JOIN (SELECT (string_to_array(indkey::text, ' ')::int2[])[1:indnkeyatts] AS numbers FROM pg_index
-    WHERE indrelid = $1 AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1) k ON true
+  LEFT JOIN ${tableKeyOf('$1')} k ON true
   WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`
 
 /** Reads types and columns from the system tables. */

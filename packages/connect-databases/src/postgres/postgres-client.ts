@@ -7,7 +7,14 @@ import { tlsModeOf, tlsOptions } from '../sql/tls-options.ts'
 export type TextRow = (string | null)[]
 
 /** Fixes the output formats that the parsers expect, regardless of the server's or role's defaults. */
-const SESSION = `SET datestyle = ISO; SET intervalstyle = iso_8601; SET bytea_output = hex; SET extra_float_digits = 3`
+const FORMATS = ['datestyle = ISO', 'intervalstyle = iso_8601', 'bytea_output = hex', 'extra_float_digits = 3']
+
+/** Returns the statements that set the formats and the search path, for the session or for one transaction. */
+export function formatSettings(parameters: ConnectionOptions['parameters'], scope: 'SESSION' | 'LOCAL'): string {
+  const path = parameters.get('currentschema')?.replace(/['\\]/g, '$&$&')
+  const search = path ? [`SELECT set_config('search_path', E'${path}', ${scope === 'LOCAL'})`] : []
+  return [...FORMATS.map((format) => `SET ${scope} ${format}`), ...search].join('; ')
+}
 
 /** The server decodes each transaction inside one of its own, for as long as the reader takes. Versions before 17 lack the setting. */
 const NO_TRANSACTION_TIMEOUT = `SELECT set_config(name, '0', false) FROM pg_settings WHERE name = 'transaction_timeout'`
@@ -19,30 +26,39 @@ export class PostgresClient {
   readonly driver: Client
   #failure: unknown
 
-  static async open(options: ConnectionOptions, { isReplication = false } = {}): Promise<PostgresClient> {
+  static async open(
+    options: ConnectionOptions,
+    { isReplication = false, hasSession = true } = {},
+  ): Promise<PostgresClient> {
     const { parameters } = options
     const isSsl = ['', 'true'].includes(parameters.get('ssl')?.toLowerCase() ?? 'false')
     const mode = tlsModeOf(parameters.get('sslmode') ?? (isSsl ? 'verify-full' : 'prefer'))
+    const setUp = [
+      ...(hasSession ? [formatSettings(parameters, 'SESSION')] : []),
+      ...(isReplication ? [NO_TRANSACTION_TIMEOUT] : []),
+    ]
     const config = { ...configOf(options), ...(isReplication && { replication: 'database', query_timeout: 0 }) }
     // Without `host`, Node would check the certificate of an IP address against localhost.
     const ssl = mode === 'disable' ? false : { ...tlsOptions(mode, parameters), host: options.host }
     try {
-      return await PostgresClient.#connect({ ...config, ssl }, options)
+      return await PostgresClient.#connect({ ...config, ssl }, options, setUp)
     } catch (error) {
       const isTlsRejected = error instanceof SqlError && (error.code === '28000' || /support SSL/.test(error.message))
       if (mode !== 'prefer' || !isTlsRejected) throw error
-      return PostgresClient.#connect({ ...config, ssl: false }, options)
+      return PostgresClient.#connect({ ...config, ssl: false }, options, setUp)
     }
   }
 
-  static async #connect(config: ClientConfig, { host, port, parameters }: ConnectionOptions): Promise<PostgresClient> {
+  static async #connect(
+    config: ClientConfig,
+    { host, port }: ConnectionOptions,
+    setUp: readonly string[],
+  ): Promise<PostgresClient> {
     const { default: pg } = await import('pg')
     const client = new PostgresClient(new pg.Client(config))
     try {
       await client.driver.connect()
-      await client.driver.query('replication' in config ? `${SESSION}; ${NO_TRANSACTION_TIMEOUT}` : SESSION)
-      const path = parameters.get('currentschema')
-      if (path) await client.driver.query(`SELECT set_config('search_path', $1, false)`, [path])
+      if (setUp.length > 0) await client.driver.query(setUp.join('; '))
       return client
     } catch (error) {
       await client.close()

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import type { FieldDef } from 'pg'
 import type {
   Column,
@@ -13,8 +14,9 @@ import type {
 } from '../sql/database.ts'
 import { SqlError } from '../sql/sql-error.ts'
 import { doubleQuoted } from '../sql/standard-sql.ts'
+import { keyNumbersOf } from './key-columns.ts'
 import { type CatalogColumn, numericLimits, PostgresCatalog, type PostgresType } from './postgres-catalog.ts'
-import { PostgresClient } from './postgres-client.ts'
+import { formatSettings, PostgresClient, type TextRow } from './postgres-client.ts'
 import { formatBytes } from './postgres-text.ts'
 
 const TABLES = `SELECT n.nspname, c.relname, current_database(), CASE c.relkind WHEN 'r' THEN 'TABLE' WHEN 'v' THEN 'VIEW'
@@ -28,7 +30,7 @@ const DECLARED_TYPES = `SELECT attname, format_type(atttypid, atttypmod) FROM pg
 
 const REQUIRED_COLUMNS = `SELECT attname FROM pg_attribute
   WHERE attrelid = to_regclass($1) AND attnum > 0 AND attnotnull AND NOT atthasdef AND attidentity = ''
-    AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (indkey))`
+    AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (${keyNumbersOf('pg_index')}))`
 
 /**
  * The maximum number of prepared statements per connection. Each one holds memory in the server until the connection
@@ -36,27 +38,34 @@ const REQUIRED_COLUMNS = `SELECT attname FROM pg_attribute
  */
 const PREPARED_MAX = 32
 const COUNTED_MAX = 64
+const UNKNOWN_STATEMENT = '26000'
 
+/** It relies on no state of the session, because a pooler may run each transaction on another connection. */
 export class PostgresConnection implements Connection {
   readonly #client: PostgresClient
   readonly #catalog: PostgresCatalog
   readonly #isolation: string
   /**
-   * The number of uses after which a statement is prepared, as in the JDBC driver. 0 disables this, for poolers that
-   * cannot keep prepared statements.
+   * The number of uses after which a statement is prepared, as in the JDBC driver. 0 disables this.
    */
-  readonly #prepareThreshold: number
+  #prepareThreshold: number
+  /** Another client of a pooler must not have a statement of the same name. */
+  readonly #namePrefix = `ottla_${randomBytes(8).toString('hex')}_`
+  readonly #settings: string
+  readonly #hasSearchPath: boolean
   readonly #uses = new Map<string, number>()
   readonly #prepared = new Map<string, string>()
 
   static async open(options: ConnectionOptions): Promise<Connection> {
-    return new PostgresConnection(await PostgresClient.open(options), options)
+    return new PostgresConnection(await PostgresClient.open(options, { hasSession: false }), options)
   }
 
   private constructor(client: PostgresClient, { isolation, parameters }: ConnectionOptions) {
     this.#client = client
     this.#catalog = new PostgresCatalog(client)
     this.#isolation = isolation === undefined ? '' : ` ISOLATION LEVEL ${isolation}`
+    this.#settings = formatSettings(parameters, 'LOCAL')
+    this.#hasSearchPath = Boolean(parameters.get('currentschema'))
     this.#prepareThreshold = Number(parameters.get('preparethreshold') ?? 5)
   }
 
@@ -71,7 +80,7 @@ export class PostgresConnection implements Connection {
   }
 
   async describe(table: TableName): Promise<Column[] | undefined> {
-    const oid = (await this.#client.rows('SELECT to_regclass($1)::oid', [quoteName(table)]))[0]![0]
+    const oid = (await this.#lookUp('SELECT to_regclass($1)::oid', quoteName(table)))[0]![0]
     if (oid === null) return undefined
     const columns: Column[] = []
     for (const { name, typeOid, modifier, isNullable, isAutoIncrement } of await this.#catalog.columns(Number(oid))) {
@@ -81,26 +90,28 @@ export class PostgresConnection implements Connection {
   }
 
   async write(statements: readonly Statement[]): Promise<void> {
-    if (statements.length === 1) return this.#run(statements[0]!)
-    await this.#client.query('BEGIN')
     try {
-      for (const statement of statements) await this.#run(statement)
-      await this.#client.query('COMMIT')
+      await this.#atomically(async () => {
+        for (const statement of statements) await this.#run(statement)
+      }, statements.length)
     } catch (error) {
-      await this.#client.query('ROLLBACK').catch(() => this.close())
-      throw error
+      if (!(error instanceof SqlError && error.code === UNKNOWN_STATEMENT) || this.#prepared.size === 0) throw error
+      // A pooler has chosen another connection to the server. Nothing was written.
+      this.#prepareThreshold = 0
+      this.#prepared.clear()
+      await this.write(statements)
     }
   }
 
   async findRejectedValue(table: TableName, columns: readonly Column[], values: SqlRow): Promise<number | undefined> {
-    const types = new Map((await this.#client.rows(DECLARED_TYPES, [quoteName(table)])) as [string, string][])
+    const types = new Map((await this.#lookUp(DECLARED_TYPES, quoteName(table))) as [string, string][])
     for (const [index, { name }] of columns.entries()) {
       const value = values[index] ?? null
       const text = value instanceof Uint8Array ? formatBytes(value) : value === null ? null : String(value)
       // Unlike a cast, json_to_record rejects a value that is too long for its type, as an INSERT does.
       const probe = `SELECT 1 FROM json_to_record($1) AS probe(value ${types.get(name) ?? 'text'})`
       try {
-        await this.#client.query(probe, [JSON.stringify({ value: text })])
+        await this.#lookUp(probe, JSON.stringify({ value: text }))
       } catch (error) {
         if (error instanceof SqlError && error.kind === 'row') return index
         throw error
@@ -110,14 +121,14 @@ export class PostgresConnection implements Connection {
   }
 
   async planNullableColumns(table: TableName): Promise<Map<string, string>> {
-    const rows = await this.#client.rows(REQUIRED_COLUMNS, [quoteName(table)])
+    const rows = await this.#lookUp(REQUIRED_COLUMNS, quoteName(table))
     return new Map(
       rows.map(([name]) => [name!, `ALTER TABLE ${quoteName(table)} ALTER ${doubleQuoted(name!)} DROP NOT NULL`]),
     )
   }
 
   async openCursor(sql: string): Promise<Cursor> {
-    await this.#client.query(`BEGIN${this.#isolation}`)
+    await this.#client.query(`BEGIN${this.#isolation}; ${this.#settings}`)
     // The cursor is read to the end, so ask the planner to optimize for all rows.
     await this.#client.query('SET LOCAL cursor_tuple_fraction = 1')
     await this.#client.query(`DECLARE ottla NO SCROLL CURSOR FOR ${sql}`)
@@ -140,6 +151,24 @@ export class PostgresConnection implements Connection {
     return this.#client.close()
   }
 
+  /** Runs statements that name tables. A single one needs no transaction, unless it needs the search path. */
+  async #atomically<T>(work: () => Promise<T>, statementCount = 1): Promise<T> {
+    if (statementCount === 1 && !this.#hasSearchPath) return work()
+    try {
+      await this.#client.query(this.#hasSearchPath ? `BEGIN; ${this.#settings}` : 'BEGIN')
+      const result = await work()
+      await this.#client.query('COMMIT')
+      return result
+    } catch (error) {
+      await this.#client.query('ROLLBACK').catch(() => this.close())
+      throw error
+    }
+  }
+
+  #lookUp(sql: string, value: string): Promise<TextRow[]> {
+    return this.#atomically(() => this.#client.rows(sql, [value]))
+  }
+
   async #run({ sql, values, onNoRows }: Statement): Promise<void> {
     const { rowCount } = await this.#client.query(sql, values, values && this.#preparedName(sql))
     if (rowCount === 0) onNoRows?.()
@@ -155,7 +184,7 @@ export class PostgresConnection implements Connection {
     const uses = (this.#uses.get(sql) ?? 0) + 1
     if (this.#uses.size >= COUNTED_MAX) this.#uses.clear()
     if (uses < this.#prepareThreshold) this.#uses.set(sql, uses)
-    else this.#prepared.set(sql, `ottla_${this.#prepared.size}`)
+    else this.#prepared.set(sql, `${this.#namePrefix}${this.#prepared.size}`)
     return this.#prepared.get(sql)
   }
 

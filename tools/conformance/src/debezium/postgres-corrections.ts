@@ -35,6 +35,12 @@ export const postgresCorrections: Readonly<Record<string, Correction>> = {
       isSnapshot(record) ? { ...record, key: logged.replace(/\d+\}\}$/, `${index + 1}}}`) } : record,
     )
   },
+  unique_keys: (records) =>
+    records.map((record) =>
+      /\.[cd]$/.test(record.topic)
+        ? { ...record, key: record.key!.replace(/,\{[^{}]*"field":"y"\}|,"y":\d+/g, '') }
+        : record,
+    ),
   inherits: (records) => {
     const isChildRow = (record: TextRecord) => record.topic.endsWith('.parent') && record.key!.endsWith('{"id":2}}')
     const lastRow: Edit = [/"first_in_data_collection"(?=.*"table":"parent")/g, '"last"']

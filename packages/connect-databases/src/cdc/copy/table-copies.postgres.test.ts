@@ -102,6 +102,7 @@ describe.skipIf(isMissing('PostgreSQL') || isMissing('SQLite'))(
         `ALTER TYPE mood RENAME VALUE 'ok' TO 'fine'`,
         'ALTER TABLE t ADD twice int GENERATED ALWAYS AS (b * 2) STORED',
         'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, b)',
+        'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id) INCLUDE (b)',
         'ALTER TABLE t RENAME TO old; CREATE TABLE t (id int PRIMARY KEY, b int); DROP TABLE old',
       ]) {
         const change = 'UPDATE t SET b = b + 1 WHERE id = 1'

@@ -57,8 +57,8 @@ export class TableBuilder {
   /** Whether two rows can have the same record key until the end of a statement or transaction. */
   async hasDeferrableKey(oid: number, { key, definition }: CapturedTable): Promise<boolean> {
     const names = key.indexes.map((index) => definition.columns[index]!.name)
-    const indexes = (await this.#catalog.uniqueIndexes(oid)).filter(({ columns, keyCount }) =>
-      columns.slice(0, keyCount).every((name) => names.includes(name)),
+    const indexes = (await this.#catalog.uniqueIndexes(oid)).filter(({ columns }) =>
+      columns.every((name) => names.includes(name)),
     )
     return indexes.length > 0 && indexes.every(({ isDeferrable }) => isDeferrable)
   }
@@ -168,7 +168,7 @@ export class TableBuilder {
 /** The key is the primary key or else the first unique index, unless the log shows that the primary key has changed since. */
 function findKeyNames({ columns, hasDefaultIdentity }: Relation, [index]: readonly UniqueIndex[]): string[] {
   const logged = hasDefaultIdentity ? columns.filter(({ isIdentity }) => isIdentity).map(({ name }) => name) : []
-  const current = index?.columns.slice(0, index.keyCount) ?? []
+  const current = index?.columns ?? []
   const isSame = logged.length === current.length && logged.every((name) => current.includes(name))
   if (logged.length > 0 && !isSame) return logged
   return index?.columns.filter((name) => columns.some((column) => column.name === name)) ?? []

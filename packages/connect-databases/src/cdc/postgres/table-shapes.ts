@@ -1,5 +1,7 @@
 /** What the catalog says about tables, in enough detail to tell what a migration has done to their rows. */
+
 import { isDeepStrictEqual } from 'node:util'
+import { tableKeyOf } from '../../postgres/key-columns.ts'
 import { blocksWrites } from './checks/blocked-writes.ts'
 import type { Relation } from './pgoutput.ts'
 import type { Session } from './session.ts'
@@ -61,9 +63,8 @@ const shapesQuery = (version: number) => `WITH RECURSIVE tree (root, oid) AS (SE
   FROM parts JOIN pg_class c ON c.oid = root JOIN pg_database d ON d.datname = current_database()
   LEFT JOIN pg_publication_rel r ON r.prrelid = c.oid AND r.prpubid = (SELECT oid FROM pg_publication WHERE pubname = $1)
   LEFT JOIN LATERAL (SELECT i.indisreplident, json_agg(a.attname ORDER BY a.attnum) names, bool_or(a.attgenerated <> '') generated
-    FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = ANY (i.indkey)
-    WHERE i.indrelid = c.oid AND (i.indisprimary OR i.indisreplident)
-    GROUP BY i.indexrelid, i.indisprimary, i.indisreplident ORDER BY i.indisprimary DESC LIMIT 1) k ON true`
+    FROM ${tableKeyOf('c.oid')} i JOIN pg_attribute a ON a.attrelid = c.oid AND a.attnum = ANY (i.numbers)
+    GROUP BY i.indisreplident) k ON true`
 
 export async function readShapes(
   { client, settings, version }: Session,

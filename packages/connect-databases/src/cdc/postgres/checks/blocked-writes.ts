@@ -1,5 +1,7 @@
 /** Finds the tables whose updates and deletes PostgreSQL rejects because a publication has them. */
+
 import type { Gap } from '@ottla/platform/gaps'
+import { keyNumbersOf } from '../../../postgres/key-columns.ts'
 import { listNames } from '../../events/column-warnings.ts'
 import { capturedTables } from '../publication.ts'
 import type { Session } from '../session.ts'
@@ -13,7 +15,7 @@ const LACKS_IDENTITY = `NOT (t.relreplident = 'f' OR EXISTS (
 /** From PostgreSQL 18 on, a generated column in the replica identity has to be published. A virtual one cannot be. */
 const identityHasGenerated = (kind: 's' | 'v') => `EXISTS (SELECT FROM pg_attribute a
   WHERE a.attrelid = t.oid AND NOT a.attisdropped AND a.attgenerated = '${kind}' AND (t.relreplident = 'f' OR EXISTS (
-    SELECT FROM pg_index i WHERE i.indrelid = t.oid AND ${IS_IDENTITY} AND a.attnum = ANY (i.indkey))))`
+    SELECT FROM pg_index i WHERE i.indrelid = t.oid AND ${IS_IDENTITY} AND a.attnum = ANY (${keyNumbersOf('i')}))))`
 
 /** A condition for the table `t` that is true if the publication `$1` would make its updates fail. */
 export function blocksWrites(version: number): string {

@@ -86,13 +86,13 @@ it.each<[string, boolean, object[], unknown]>([
   [
     '',
     false,
-    [{ isPrimary: true, columns: ['b', 'a', 'c'], keyCount: 2 }],
+    [{ isPrimary: true, columns: ['b', 'a'] }],
     [
       ['b', 2],
       ['a', 1],
     ],
   ],
-  ['', false, [{ isReplicaIdentity: true, columns: ['b'], keyCount: 1 }], [['b', 2]]],
+  ['', false, [{ isReplicaIdentity: true, columns: ['b'] }], [['b', 2]]],
   ['s.u:a;s.1t:B', true, [], [['b', 2]]],
   ['s.1t:a,c', true, [], null],
   ['s.1t:x', true, [], /names x/],

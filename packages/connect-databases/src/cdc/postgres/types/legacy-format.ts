@@ -99,7 +99,7 @@ function findKeyColumns(relation: Relation, indexes: readonly UniqueIndex[], set
     })
   }
   const index = indexes.find(({ isPrimary, isReplicaIdentity }) => isPrimary || isReplicaIdentity)
-  const order = index?.columns.slice(0, index.keyCount) ?? []
+  const order = index?.columns ?? []
   return relation.columns
     .filter(({ name, isIdentity }) => (relation.hasDefaultIdentity ? isIdentity : order.includes(name)))
     .map(({ name }) => name)

@@ -1,3 +1,4 @@
+import { keyNumbersOf } from '../../../postgres/key-columns.ts'
 import type { PostgresClient } from '../../../postgres/postgres-client.ts'
 
 /** A column's type. A domain is resolved to its base type. */
@@ -29,9 +30,8 @@ export interface UniqueIndex {
   readonly isPrimary: boolean
   readonly isReplicaIdentity: boolean
   readonly isDeferrable: boolean
-  /** The index's columns. Those after the first `keyCount` come from an INCLUDE clause. */
+  /** The columns of its key, without those of an INCLUDE clause. */
   readonly columns: readonly string[]
-  readonly keyCount: number
 }
 
 const TYPE = `SELECT t.typname, t.typbasetype, t.typtypmod, t.typdelim, (SELECT e.oid FROM pg_type e WHERE e.typarray = t.oid),
@@ -43,8 +43,8 @@ const COLUMNS = `SELECT a.attname, a.atttypid, a.atttypmod, a.attnotnull, t.typn
   LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
   WHERE a.attrelid = $1 AND a.attnum > 0 AND NOT a.attisdropped ORDER BY a.attnum`
 
-const INDEXES = `SELECT i.indisprimary, i.indisreplident, i.indimmediate, i.indnkeyatts,
-    (SELECT json_agg(a.attname ORDER BY k.position) FROM unnest(i.indkey::int2[]) WITH ORDINALITY k (number, position)
+const INDEXES = `SELECT i.indisprimary, i.indisreplident, i.indimmediate,
+    (SELECT json_agg(a.attname ORDER BY k.position) FROM unnest(${keyNumbersOf('i')}) WITH ORDINALITY k (number, position)
       JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.number)
   FROM pg_index i JOIN pg_class c ON c.oid = i.indexrelid
   WHERE i.indrelid = $1 AND i.indisunique AND i.indexprs IS NULL
@@ -75,11 +75,10 @@ export class TableCatalog {
   /** Returns the unique indexes on plain columns, in the order in which Debezium considers them as the record key. */
   async uniqueIndexes(tableOid: number): Promise<UniqueIndex[]> {
     const rows = await this.#client.rows(INDEXES, [tableOid])
-    return rows.map(([isPrimary, isReplicaIdentity, isImmediate, keyCount, columns]) => ({
+    return rows.map(([isPrimary, isReplicaIdentity, isImmediate, columns]) => ({
       isPrimary: isPrimary === 't',
       isReplicaIdentity: isReplicaIdentity === 't',
       isDeferrable: isImmediate !== 't',
-      keyCount: Number(keyCount),
       columns: JSON.parse(columns!) as string[],
     }))
   }
