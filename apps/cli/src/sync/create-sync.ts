@@ -55,6 +55,9 @@ export async function createSync(name: string, options: CreateOptions): Promise<
     overrides: { source: { ...lists, ...options.setSource }, sink: options.setSink ?? {} },
   })
   if (include && plan.tables.length === 0) throw new InputError('--include matches no table that the user can see')
+  for (const [side, unused] of Object.entries(plan.unused))
+    if (unused.length > 0)
+      printNotice(`These parameters of the ${side}'s address have no effect: ${printable(unused.join(', '))}.`)
   const obstacles = describeObstacles(plan)
   const pair = [
     [names.sink, plan.sink],

@@ -54,7 +54,7 @@ export const otherConnectionSettings = {
 const TLS_PARAMETERS = 'sslmode sslrootcert serversslcert sslcert sslkey sslpassword'
 
 /** The driver parameters that each dialect reads, in lower case. */
-const usedParameters: Readonly<Record<Dialect['name'], string>> = {
+export const usedParameters: Readonly<Record<Dialect['name'], string>> = {
   PostgreSQL: `user password ${TLS_PARAMETERS} ssl currentschema options applicationname connecttimeout sockettimeout preparethreshold`,
   MySQL: `user password ${TLS_PARAMETERS} usessl requiressl verifyservercertificate allowpublickeyretrieval connecttimeout zerodatetimebehavior`,
   SQLite: 'busy_timeout',

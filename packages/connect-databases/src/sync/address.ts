@@ -1,8 +1,10 @@
 /** The databases that `ottla sync` copies from and to. */
+
 import { resolve } from 'node:path'
 import { ConfigError, type Properties } from '@ottla/connect'
 import { parseJdbcUrl } from '../jdbc/jdbc-url.ts'
 import type { Connection, ConnectionOptions, Dialect } from '../sql/database.ts'
+import { translateParameters } from './address-parameters.ts'
 
 export interface DatabaseAddress extends ConnectionOptions {
   readonly dialect: Dialect
@@ -21,21 +23,26 @@ export function parseAddress(
   const bare = text.trim().replace(/^jdbc:/i, '')
   const file = /^sqlite:(?:\/\/)?(.+)/is.exec(bare)?.[1]
   if (file !== undefined) return toAddress(`jdbc:sqlite:file:${encodeURI(resolve(file)).replace(/\?/g, '%3F')}`)
-  // The last @ ends the login, so that a password needs no escapes for @, / or #.
-  const [, scheme, login = '', place, query = ''] =
-    /^(postgres(?:ql)?|mysql|mariadb):\/\/(?:(?![^/]*\/[^@/]*\?\w+=)(.*)@)?([^@/?]*\/[^?]+)(?:\?(.*))?$/is.exec(bare) ??
+  const [, scheme, rest = ''] = /^(postgres(?:ql)?|mysql2?|mariadb):\/\/(.*)$/is.exec(bare) ?? []
+  // A password may have an unescaped @, / or #, which URL would take for its end. An @ in a parameter ends no login.
+  const [, login = '', place, query = ''] =
+    /^(?:([^/]*)@)?((?:\[[^\]]*\]|[^@/?:]*)(?::\d+)?\/[^?@]+)(?:\?([\w-]+=.*))?$/s.exec(rest) ??
+    /^(?:(.*)@)?([^@/?]*\/[^?]+)(?:\?(.*))?$/s.exec(rest) ??
     []
-  if (scheme === undefined) throw new ConfigError(`the address is not of the form ${FORMS}`)
-  const pairs = query.split('&').filter(Boolean)
-  const isLogin = (pair: string) => /^(user|password)=/i.test(pair)
-  const others = pairs.filter((pair) => !isLogin(pair)).join('&')
-  const start = `jdbc:${scheme.toLowerCase().replace(/^postgres$/, 'postgresql')}://${place}`
-  const { parameters, dialect } = parseJdbcUrl(`${start}?${pairs.filter(isLogin).join('&')}`)
+  if (scheme === undefined || place === undefined) throw new ConfigError(`the address is not of the form ${FORMS}`)
+  const start = `jdbc:${scheme
+    .toLowerCase()
+    .replace(/^postgres$/, 'postgresql')
+    .replace('2', '')}://${place}`
+  const { dialect, parameters: given } = parseJdbcUrl(`${start}?${query}`)
   const [name, ...secret] = login.split(':').map(decodeLeniently)
-  const user = name || parameters.get('user')
+  const user = name || given.get('user')
   if (!user) throw new ConfigError(`the address names no user; write it as ${scheme}://USER@HOST/DATABASE`)
-  const password = secret.join(':') || parameters.get('password') || variables[PASSWORD_VARIABLES[dialect.name]]
-  return toAddress(others === '' ? start : `${start}?${others}`, user, password)
+  const password = secret.join(':') || given.get('password') || variables[PASSWORD_VARIABLES[dialect.name]]
+  const others = new URLSearchParams(
+    [...translateParameters(dialect, given)].filter(([one]) => one !== 'user' && one !== 'password'),
+  )
+  return toAddress(others.size === 0 ? start : `${start}?${others}`, user, password)
 }
 
 function decodeLeniently(text: string): string {

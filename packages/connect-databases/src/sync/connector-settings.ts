@@ -124,12 +124,17 @@ export function copyNameOf({ schema, name }: SourceTable, source: DatabaseAddres
 
 /** Returns the tables that the lists of a source connector select. */
 export function selectTables(tables: readonly SourceTable[], settings: Properties): SourceTable[] {
-  const [included, excluded] = ['include', 'exclude'].map((list) => {
-    const patterns = settings[`table.${list}.list`]
+  const [included, excluded, schemas] = ['table.include', 'table.exclude', 'schema.include'].map((list) => {
+    const patterns = settings[`${list}.list`]
       ?.split(',')
       .map((pattern) => pattern.trim())
       .join('|')
     return patterns ? new RegExp(`^(?:${patterns})$`, 'i') : undefined
   })
-  return tables.filter((table) => (included?.test(labelOf(table)) ?? true) && !excluded?.test(labelOf(table)))
+  return tables.filter(
+    (table) =>
+      (schemas?.test(table.schema) ?? true) &&
+      (included?.test(labelOf(table)) ?? true) &&
+      !excluded?.test(labelOf(table)),
+  )
 }

@@ -3,7 +3,7 @@ import { mysql } from '../mysql/mysql-dialect.ts'
 import { backQuoted } from '../mysql/mysql-text.ts'
 import { type Connection, quoteTable } from '../sql/database.ts'
 import { queryTexts } from './address.ts'
-import { formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
+import { escapePattern, formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
 
 const TABLES = `SELECT table_schema, table_name, table_rows FROM information_schema.tables
   WHERE table_schema = DATABASE() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 2`
@@ -17,7 +17,13 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
   'REPLICATION CLIENT': 'BINLOG MONITOR',
   'REPLICATION SLAVE': 'REPLICATION REPLICA',
 }
-const TLS_MODES: Readonly<Record<string, string>> = { prefer: 'preferred', require: 'required' }
+const TLS_MODES: Readonly<Record<string, string>> = {
+  prefer: 'preferred',
+  require: 'required',
+  disable: 'disabled',
+  'verify-ca': 'verify_ca',
+  'verify-full': 'verify_identity',
+}
 
 async function isMariadb(connection: Connection): Promise<boolean> {
   return /mariadb/i.test(String(await queryTexts(connection, 'SELECT VERSION()')))
@@ -53,12 +59,8 @@ function matchesLike(name: string, pattern: string): boolean {
   return new RegExp(`^${source}$`).test(name)
 }
 
-function escapePattern(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
-}
-
 export const mysqlKind: ServerKind = {
-  parameters: ['sslmode', 'allowpublickeyretrieval'],
+  parameters: ['sslmode', 'allowpublickeyretrieval', 'sslrootcert'],
 
   async listTables(connection) {
     const keys = new Map<string, string[]>()
@@ -112,12 +114,14 @@ export const mysqlKind: ServerKind = {
     const { 'bootstrap.servers': servers, ...login } = kafka
     const history = 'schema.history.internal'
     const [mode, retrieves] = this.parameters.map((name) => address.parameters.get(name)?.toLowerCase())
+    const authority = address.parameters.get('sslrootcert')
     const className = (await isMariadb(connection)) ? 'mariadb.MariaDbConnector' : 'mysql.MySqlConnector'
     return {
       'connector.class': `io.debezium.connector.${className}`,
       ...placeSettings(address),
       'database.include.list': escapePattern(address.database),
       ...(mode && { 'database.ssl.mode': TLS_MODES[mode] ?? mode }),
+      ...(authority && { 'database.ssl.truststore': authority }),
       ...(retrieves && { 'database.allowPublicKeyRetrieval': retrieves }),
       'database.server.id': String(randomInt(2 ** 20, 2 ** 31)),
       'include.schema.changes': 'false',
@@ -135,6 +139,9 @@ export const mysqlKind: ServerKind = {
   urlOf: (settings) =>
     formatUrl('mysql', settings, settings['database.include.list']!.replace(/\\(.)/g, '$1'), {
       sslmode: settings['database.ssl.mode'],
+      sslrootcert: /\.(jks|p12|pfx)$/i.test(settings['database.ssl.truststore'] ?? '')
+        ? undefined
+        : settings['database.ssl.truststore'],
       allowPublicKeyRetrieval: settings['database.allowPublicKeyRetrieval'],
     }),
 }

@@ -1,9 +1,12 @@
 /** Inspects both databases, and plans a new sync. It changes nothing. */
+
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ConfigError, type Properties } from '@ottla/connect'
+import { usedParameters } from '../jdbc/jdbc-database.ts'
 import { SqlError } from '../sql/sql-error.ts'
 import { type DatabaseAddress, queryTexts, withConnection } from './address.ts'
+import { listUnused } from './address-parameters.ts'
 import {
   copyNameOf,
   icebergSinkSettings,
@@ -30,6 +33,8 @@ export interface SyncRequest {
 export interface SyncPlan {
   readonly tables: readonly SourceTable[]
   readonly obstacles: Readonly<Record<'source' | 'target', readonly Obstacle[]>>
+  /** The parameters of the addresses that have no effect. */
+  readonly unused: Readonly<Record<'source' | 'target', readonly string[]>>
   readonly source: Properties
   readonly sink: Properties
 }
@@ -40,11 +45,10 @@ const NO_DATABASE = ['3D000', 'ER_BAD_DB_ERROR', 'ER_DBACCESS_DENIED_ERROR']
 export async function planSync({ name, from, to, replaces, kafka, overrides }: SyncRequest): Promise<SyncPlan> {
   const kind = kindOf(from)
   if (kind === undefined) throw new ConfigError('the source must be PostgreSQL, MySQL or MariaDB')
-  const unused = [...from.parameters.keys()].find((parameter) => !kind.parameters.includes(parameter))
-  if (unused !== undefined)
-    throw new ConfigError(
-      `the source's address cannot have the parameter ${unused}; it takes ${kind.parameters.join(', ')}`,
-    )
+  const unused = {
+    source: listUnused('source', from.parameters, kind.parameters),
+    target: 'catalog' in to ? [] : listUnused('target', to.parameters, usedParameters[to.dialect.name].split(' ')),
+  }
   const { slot, topicPrefix } = namesOf(name)
   const isIceberg = 'catalog' in to
   return withConnection(from, async (connection) => {
@@ -57,6 +61,7 @@ export async function planSync({ name, from, to, replaces, kafka, overrides }: S
     const occupied = replaces || target.tables.length === 0 ? [] : [describeOccupied(target.tables)]
     return {
       tables,
+      unused,
       obstacles: {
         source: [...(await kind.checkSource(connection, tables, slot)), ...findCollisions(tables, from, isIceberg)],
         target: [...target.obstacles, ...occupied],
@@ -85,6 +90,12 @@ async function inspectTarget(
       if ((await kind?.identify(connection)) === sourceId) return reject('it is the source itself')
       const schema =
         to.dialect.name === 'PostgreSQL' ? String(await queryTexts(connection, 'SELECT current_schema()')) : undefined
+      const path = to.parameters.get('currentschema')
+      if (schema === '' && path)
+        return reject(
+          `the schema ${path} does not exist, or the user may not use it`,
+          `CREATE SCHEMA ${path.split(',')[0]} AUTHORIZATION ${to.dialect.quote(to.user!)};`,
+        )
       const tables = (await connection.listTables()).filter(
         (table) => !table.isElsewhere && table.schema === (schema ?? table.schema),
       )

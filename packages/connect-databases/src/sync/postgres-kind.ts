@@ -1,9 +1,11 @@
 import { setTimeout as delay } from 'node:timers/promises'
+import { ConfigError } from '@ottla/connect'
+import { tableKeyOf } from '../postgres/key-columns.ts'
 import { postgres } from '../postgres/postgres-dialect.ts'
 import { type Connection, quoteTable } from '../sql/database.ts'
 import { doubleQuoted, singleQuoted } from '../sql/standard-sql.ts'
 import { queryTexts } from './address.ts'
-import { formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
+import { escapePattern, formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
 
 const TLS_PARAMETERS = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey', 'sslpassword']
 const RELEASE_ATTEMPTS = 100
@@ -14,8 +16,7 @@ const TABLES = `SELECT n.nspname, c.relname, greatest(c.reltuples, 0),
     (SELECT json_agg(a.attname) FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum = ANY (k.numbers)),
     pg_get_userbyid(c.relowner), pg_has_role(c.relowner, 'USAGE'), has_schema_privilege(n.oid, 'USAGE')
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
-  LEFT JOIN LATERAL (SELECT (string_to_array(indkey::text, ' ')::int2[])[1:indnkeyatts] AS numbers FROM pg_index
-    WHERE indrelid = c.oid AND (indisprimary OR indisreplident) ORDER BY indisprimary DESC LIMIT 1) k ON true
+  LEFT JOIN LATERAL ${tableKeyOf('c.oid')} k ON true
   WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'
   ORDER BY 1, 2`
 
@@ -31,7 +32,7 @@ const findSlot = (connection: Connection, slot: string) =>
 const dropSlot = (slot: string) => `SELECT pg_drop_replication_slot(${singleQuoted(slot)})`
 
 export const postgresKind: ServerKind = {
-  parameters: TLS_PARAMETERS,
+  parameters: [...TLS_PARAMETERS, 'currentschema'],
 
   async listTables(connection) {
     return (await queryTexts(connection, TABLES)).map(([schema = '', name = '', rows, key]) => ({
@@ -102,13 +103,17 @@ export const postgresKind: ServerKind = {
     return [{ problem: `${user} may not create tables`, statements: [statement] }]
   },
 
-  async settingsFor(_connection, { address, slot }) {
+  async settingsFor(connection, { address, slot }) {
+    const path = address.parameters.get('currentschema')
+    const schemas = path ? (await queryTexts(connection, 'SELECT unnest(current_schemas(false))')).flat() : []
+    if (path && schemas.length === 0) throw new ConfigError(`the source has no schema ${path} that the user may use`)
     const tls = TLS_PARAMETERS.filter((name) => address.parameters.has(name))
     return {
       'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
       ...placeSettings(address),
       'database.dbname': address.database,
       ...Object.fromEntries(tls.map((name) => [`database.${name}`, address.parameters.get(name)])),
+      ...(path && { 'schema.include.list': schemas.map(escapePattern).join(',') }),
       'plugin.name': 'pgoutput',
       'slot.name': slot,
       'publication.name': slot,

@@ -58,3 +58,7 @@ export function formatUrl(scheme: string, settings: Properties, database: string
   const query = new URLSearchParams(Object.entries(all).filter((entry): entry is [string, string] => Boolean(entry[1])))
   return `${scheme}://${host}:${settings['database.port']}/${encodeURIComponent(database)}?${query}`
 }
+
+export function escapePattern(text: string): string {
+  return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+}
