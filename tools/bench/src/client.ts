@@ -23,6 +23,7 @@ export const clientColumns: readonly Column[] = [
   { measure: 'cpuOfBestOther', title: 'by client CPU', digits: 2, better: 'more' },
   { measure: 'ofSocket', title: 'of a bare socket', digits: 2, better: 'more' },
   { measure: 'ofBatches', title: 'of batches()', digits: 2, better: 'more' },
+  { measure: 'ofReleased', title: 'of batches() with release()', digits: 2, better: 'more' },
 ]
 
 /**
@@ -33,6 +34,8 @@ const SOCKET = 'socket'
 
 /** The driver that reads with `run` and `eachRecords`. It is compared with Ottla's own `batches()`. */
 const RUN = 'ottla-run'
+/** Like a handler of `run`, this reader of `batches()` may keep the bytes of its records. */
+const NO_RELEASE = 'ottla-no-release'
 
 const PARTITION_COUNT = 3
 /** The size limit of a topic that is read, so that it stays in the page cache. */
@@ -44,7 +47,7 @@ interface Row {
   readonly recordBytes: number
   readonly perSend: number
   /** Replaces the other clients. */
-  readonly against?: string
+  readonly against?: readonly string[]
 }
 
 const rows: readonly Row[] = [
@@ -53,7 +56,7 @@ const rows: readonly Row[] = [
   { name: 'in: one awaited send at a time', work: 'awaited', recordBytes: 100, perSend: 1 },
   { name: 'out: 100 B, by batch', work: 'consume', recordBytes: 100, perSend: 1_000 },
   { name: 'out: 1 KB, by batch', work: 'consume', recordBytes: 1_000, perSend: 1_000 },
-  { name: 'out: 100 B, by run', work: 'consume', recordBytes: 100, perSend: 1_000, against: RUN },
+  { name: 'out: 100 B, by run', work: 'consume', recordBytes: 100, perSend: 1_000, against: [NO_RELEASE, RUN] },
   { name: 'in and out at once', work: 'both', recordBytes: 100, perSend: 1_000 },
 ]
 
@@ -72,7 +75,7 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
         for (const row of chosen) {
           // Skip the plain socket in the memory test, because it has no state that could grow.
           const others = [...peers.keys(), ...(row.work === 'both' ? [] : [SOCKET])]
-          const clients = ['ottla', ...(row.against === undefined ? others : [row.against])]
+          const clients = ['ottla', ...(row.against ?? others)]
           const filled = row.work === 'consume' ? await makeTopic(contestant, PARTITION_COUNT) : undefined
           if (filled !== undefined) {
             await runOne('ottla', {
@@ -108,10 +111,12 @@ export async function benchClient(options: ClientOptions, onRound: (round: Round
  * machine load.
  */
 export function compared(all: ReadonlyMap<string, Round['measures']>): [string, Round['measures']][] {
-  const others = [...all].filter(([client]) => !['ottla', RUN, SOCKET].includes(client)).map(([, measures]) => measures)
+  const others = [...all]
+    .filter(([client]) => !['ottla', RUN, NO_RELEASE, SOCKET].includes(client))
+    .map(([, measures]) => measures)
   return [...all].map(([client, measures]) => {
-    if (client === RUN)
-      return [client, { ...measures, ofBatches: measures.recordsPerSecond! / all.get('ottla')!.recordsPerSecond! }]
+    const ratioTo = (other: string) => measures.recordsPerSecond! / all.get(other)!.recordsPerSecond!
+    if (client === RUN) return [client, { ...measures, ofBatches: ratioTo(NO_RELEASE), ofReleased: ratioTo('ottla') }]
     if (client !== 'ottla') return [client, measures]
     const { recordsPerSecond, cpuPerMillion } = measures
     const ofBest = {

@@ -3,7 +3,13 @@ import { type CodeBlock, runMarkOf, STARTS_BROKER, splitFirstCommand } from '@ot
 import type { ReaderProject, ShellCommand } from './reader-project.ts'
 
 /** The TypeScript blocks of these pages continue the client's first example, so their test adds a common setup. */
-export const CLIENT_PAGES = ['docs/client/README.md', 'packages/client/README.md', 'README.md']
+export const CLIENT_PAGES = [
+  'docs/client/README.md',
+  'docs/client/consuming.md',
+  'docs/client/transactions.md',
+  'packages/client/README.md',
+  'README.md',
+]
 
 /** This limit only catches hangs. It is shorter than the test's, so that the error can show the command's output. */
 const BLOCK_TIMEOUT_MS = 240_000

@@ -1,6 +1,6 @@
 import { connect } from '@ottla/client'
 
-export async function open({ bootstrap, topic }) {
+export async function open({ bootstrap, topic, releases = true }) {
   const client = await connect({ bootstrapServers: bootstrap })
   const producer = client.producer({ lingerMs: 0 })
   return {
@@ -14,7 +14,7 @@ export async function open({ bootstrap, topic }) {
       for await (const batch of consumer.batches()) {
         let count = 0
         for (const { value } of batch) if (value.length > 0) count += 1
-        batch.release()
+        if (releases) batch.release()
         if (isEnough(count)) break
       }
     },

@@ -293,6 +293,45 @@ it('warns a program without the safe defaults of the dead letters of an outage',
     expect(stage.messages).toEqual(['sent a record to the dead letter topic'])
   }))
 
+it.each([
+  ['TxnOffsetCommit', 10_000],
+  ['EndTxn', 10_000],
+  ['Produce', 360_000],
+  ['EndTxn', 360_000],
+])('writes each output once if the broker stops at %s for %i ms', (api, outageMs) =>
+  play(async (stage, client) => {
+    await write(client, 4)
+    const { service, consumer } = join(stage)
+    let stopping: Promise<unknown> | undefined
+    const running = consumer.run({
+      producer: service.producer({ transactionalId: 't', maxBlockMs: 2_000 }),
+      onFailure,
+      eachRecord({ value }, transaction) {
+        stage.onSent = (sent) => {
+          if (sent.api === api) stopping ??= stage.world.sleep(1).then(() => stage.broker.stop())
+        }
+        return transaction.send('a', { value })
+      },
+    })
+    await stage.until(() => stopping !== undefined)
+    await Promise.all([stopping, stage.world.sleep(outageMs)])
+    await stage.broker.start()
+    await write(client, 2, 4)
+    await stage.until(async () => (await committed(client)) === 6, 120_000)
+    await Promise.all([consumer.close(), running])
+    expect(sorted(await readIds(client, 'a'))).toEqual(range(6))
+  }),
+)
+
+it('reports a missing topic until it exists', () =>
+  play(async (stage, client) => {
+    const { consumer } = join(stage, { topics: ['late'], allowAutoCreateTopics: false })
+    void consumer.run({ eachRecords() {} })
+    await stage.until(() => consumer.health().reason === 'topic')
+    await client.admin.createTopic({ name: 'late', partitions: 1 })
+    await stage.until(() => consumer.health().status === 'working' && consumer.assigned.length === 1, 30_000)
+  }))
+
 it('ends a transactional run whose producer is fenced, without a dead letter', () =>
   play(async (stage, client) => {
     await write(client, 1)
