@@ -17,3 +17,7 @@ it("counts the client's instances as its own, but not as those of a subclass", (
 it('works through a proxy', () => {
   expect(new Proxy(new Kafka({ brokers: [] }), {}).producer().isIdempotent()).toBe(false)
 })
+
+it('has the constructor that New Relic looks for, and keeps its own name', () => {
+  expect([String(Kafka), Kafka.name]).toEqual([expect.stringMatching(/^class Client .*constructor\(/s), 'Kafka'])
+})

@@ -166,3 +166,14 @@ it('gives handlers nothing of the request that has started the consumer', () =>
     )
     expect(users).toEqual(['ann', undefined])
   }))
+
+it('runs eachRecords in one span that links to the producers', () =>
+  world.run(async () => {
+    trace()
+    stub.append('orders', 0, ['a', 'b'], { traceparent })
+    const consumer = consume()
+    await consumer.run({ eachRecords: () => void consumer.close() })
+    expect(ended()).toMatchObject([
+      { name: 'process orders', links: [spanId], attributes: { 'messaging.batch.message_count': 2 } },
+    ])
+  }))

@@ -332,6 +332,28 @@ it('reports a missing topic until it exists', () =>
     await stage.until(() => consumer.health().status === 'working' && consumer.assigned.length === 1, 30_000)
   }))
 
+it('resolves a transactional run whose client closes during a commit of offsets alone', () =>
+  play(async (stage) => {
+    const { service, consumer } = join(stage)
+    stage.onSent = ({ api }) => void (api === 'InitProducerId' && service.close({ timeoutMs: 0 }))
+    await expect(
+      consumer.run({ producer: service.producer({ transactionalId: 't' }), eachRecord() {} }),
+    ).resolves.toBeUndefined()
+  }))
+
+it('skips a record that waits for an outage after a seek', () =>
+  play(async (stage, client) => {
+    const table = createTable()
+    table.errorOf = (id) => id === 0 && shutdown
+    await write(client, 4)
+    const { consumer } = join(stage)
+    void consumer.run({ eachRecords: table.insert })
+    await stage.until(() => consumer.health().reason === 'outage')
+    await consumer.seek({ topic: 'b', partition: 0 }, 1)
+    await stage.until(async () => (await committed(client)) === 4)
+    expect(sorted(table.rows)).toEqual([1, 2, 3])
+  }))
+
 it('ends a transactional run whose producer is fenced, without a dead letter', () =>
   play(async (stage, client) => {
     await write(client, 1)

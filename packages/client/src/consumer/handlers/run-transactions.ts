@@ -99,7 +99,8 @@ export class RunTransactions {
       )
     } catch (error) {
       const isFatal = this.#uncertain.length > 0 || !producer.canTransact
-      if (isFatal) this.#options.onFatal(error)
+      // At a stop, the client may close the producer first. The next owner continues at the committed offsets.
+      if (isFatal && !this.#options.isEnding()) this.#options.onFatal(error)
       if (!isFatal && !isBrokerFailure(error)) throw error
       throw new TransientError(`the transaction failed: ${messageOf(error)}`, { cause: error })
     }
