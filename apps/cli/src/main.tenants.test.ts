@@ -221,6 +221,12 @@ test('two teams share all services with the permissions of the manual, and learn
   expect
     .soft((await runOttla('gaps', 'list', '--command-config', node.writeLogin('hr', {}))).err)
     .toMatch(/links was not checked: .*permission/)
+  for (const command of ['gaps list', 'cluster health --services']) {
+    const login = ['--command-config', node.writeLogin('hr', {}), '--user', 'hr:hr-secret']
+    const { code, out, err } = await runOttla(...command.split(' '), ...login)
+    expect.soft(code, out + err).toBe(0)
+    expect.soft(out + err).not.toMatch(/shop/)
+  }
 
   const outcomes = []
   const judge = (what, { status, text }) => {

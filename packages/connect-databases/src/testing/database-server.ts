@@ -140,7 +140,10 @@ export async function startMariadb(flags: readonly string[] = []): Promise<Datab
     '--innodb-use-native-aio=0',
   ]
   await server.prepare(findProgram('mariadb-install-db')!, [...common, '--skip-test-db', '--skip-name-resolve'])
-  const init = server.write('init.sql', `GRANT ALL ON *.* TO '${USER}'@'127.0.0.1' IDENTIFIED BY '${PASSWORD}';\n`)
+  const init = server.write(
+    'init.sql',
+    `GRANT ALL ON *.* TO '${USER}'@'127.0.0.1' IDENTIFIED BY '${PASSWORD}' WITH GRANT OPTION;\n`,
+  )
   const own = [
     '--socket=socket',
     '--skip-ssl',

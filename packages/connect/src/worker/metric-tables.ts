@@ -2,6 +2,7 @@
 
 import type { MetricDefinition } from '@ottla/platform'
 import { gapMetrics } from '@ottla/platform/gaps'
+import { workMetrics } from '@ottla/platform/internal/work-status'
 import type { WorkerGroup } from '../group/worker-group.ts'
 import type { Sample, TaskCounters, Total } from '../runtime/task-counters.ts'
 import { isTask, type Job } from '../storage/job.ts'
@@ -197,6 +198,7 @@ export const metricDefinitions: readonly MetricDefinition[] = [
   taskMetrics,
   ...Object.values(kindMetrics),
   { definition: gapMetrics.open },
+  { definition: workMetrics.status },
 ]
   .flat()
   .map(({ definition }) => definition)

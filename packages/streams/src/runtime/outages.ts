@@ -41,6 +41,6 @@ export async function retryAfter<T>(host: TaskHost, firstError: unknown, act: ()
 }
 
 /** Shows an outage in the task's report, until `waiter` deletes it from `host.outages`. */
-export function noteOutage(host: TaskHost, waiter: object, error: unknown): void {
+export function noteOutage(host: TaskHost, waiter: unknown, error: unknown): void {
   host.outages?.set(waiter, { reason: messageOf(error), sinceMs: host.outages.get(waiter)?.sinceMs ?? host.now() })
 }

@@ -72,7 +72,7 @@ export interface TaskHost extends StoreHost {
   threadState?(): Map<string, unknown>
   partitionCount(topic: string): MaybePromise<number>
   /** The outages of serdes that the task waits for, by the part that waits. */
-  readonly outages?: Map<object, { readonly reason: string; readonly sinceMs: number }>
+  readonly outages?: Map<unknown, { readonly reason: string; readonly sinceMs: number }>
   /** Backs off during a serde outage and returns the delay. Returns undefined if the task must give up. */
   waitForRetry?(waitedMs: number, error: unknown, failureCount: number): Promise<number | undefined>
   /** Logs a warning, such as for a dropped or skipped record. */

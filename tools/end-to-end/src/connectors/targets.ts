@@ -55,9 +55,11 @@ export async function startApi() {
   }
 }
 
+export const hasRedis = spawnSync('redis-server', ['--version']).status === 0
+
 /** Starts Redis. Returns undefined if it is not installed. */
 export async function startRedis(folder: string) {
-  if (spawnSync('redis-server', ['--version']).status !== 0) return undefined
+  if (!hasRedis) return undefined
   const port = String(await freePort())
   const child: ChildProcess = spawn('redis-server', ['--bind', '127.0.0.1', '--port', port, '--save', ''], {
     cwd: folder,

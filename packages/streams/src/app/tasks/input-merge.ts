@@ -140,7 +140,8 @@ export class InputMerge {
       const reading = partition.readHead()
       if (reading !== undefined) return reading
       if (partition.outage !== undefined) return this.#backOff(entry)
-      entry.input.task.host.outages?.delete(partition)
+      const { outages } = entry.input.task.host
+      if (outages?.size) outages.delete(partition.topic)
       if (partition.head !== undefined) this.#insert(entry)
       else if (empty === undefined) empty = [partition]
       else empty.push(partition)
@@ -198,7 +199,7 @@ export class InputMerge {
     if (this.#retryAtMs === undefined) {
       this.#outageCount++
       this.#retryAtMs = this.#nowMs + backoffAfter(this.#outageCount, OUTAGE_BACKOFF)
-      noteOutage(input.task.host, partition, partition.outage)
+      noteOutage(input.task.host, partition.topic, partition.outage)
       input.task.host.warn('a deserializer is unavailable; retrying the record', partition.outage)
     } else if (this.#nowMs >= this.#retryAtMs) {
       this.#retryAtMs = undefined
