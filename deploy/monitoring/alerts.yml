@@ -254,6 +254,27 @@ groups:
         annotations:
           summary: "A cluster link keeps retrying, so its copy is getting old."
           runbook: docs/broker/runbooks.md#ottlalinkstalled
+      - alert: OttlaWorkStopped
+        expr: 'max by (job, kind, name) (max_over_time(ottla_work_status{state="stopped"}[1m])) > 0'
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "A connector, task or query has stopped, and needs a person."
+          runbook: docs/broker/runbooks.md#ottlaworkstopped
+      - alert: OttlaWorkWaiting
+        expr: 'max by (job, kind, name) (max_over_time(ottla_work_status{state="waiting"}[1m])) > 0'
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A connector, task or query has waited for ten minutes, so its results are getting old."
+          runbook: docs/broker/runbooks.md#ottlaworkwaiting
+      - alert: OttlaOpenGap
+        expr: 'max by (job, code) (ottla_open_gaps{code!="LINK_BROKEN"}) > 0'
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "A copy or a result may differ from its source."
+          runbook: docs/broker/runbooks.md#ottlaopengap
       - alert: OttlaClientThrottled
         expr: "rate(kafka_server_quota_throttle_time_ms_total[5m]) > 500"
         for: 15m

@@ -65,6 +65,8 @@ export class MongoSourceTask implements SourceTask {
 
   async poll(): Promise<SourceRecordInput[]> {
     try {
+      // The driver connects by itself only once. If that fails, it rejects every later command.
+      if (this.#cursor === undefined) await this.#reader.client.connect()
       this.#offset ??= await this.#findStart()
       await this.#reportTimeSeries()
       return await (this.#offset.copy ? this.#copy(this.#offset) : this.#stream(this.#offset))
