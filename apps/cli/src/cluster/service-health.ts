@@ -10,9 +10,9 @@ import {
   type WorkProblem,
 } from '@ottla/operations/internal/work-problems'
 import { ConnectApi } from '@ottla/platform/internal/connect-api'
-import { type ConnectAccess, ServiceResponseError } from '../connect-worker/connect-api.ts'
-import { isForbidden, isRefused, serviceRequest } from '../connect-worker/service-request.ts'
 import type { ClusterAccess } from '../connection/cluster-access.ts'
+import { type ConnectAccess, ServiceResponseError } from '../connection/connect-api.ts'
+import { isForbidden, isRefused, serviceRequest } from '../connection/service-request.ts'
 import { findServiceAccess } from '../profile/service-access.ts'
 
 export interface ServiceHealthOptions extends ClusterAccess, Omit<ConnectAccess, 'url'> {

@@ -2,10 +2,10 @@ import { readTextFile } from '@ottla/app-kit/text-file'
 import type { ConnectorInfo, ValidationAnswer } from '@ottla/connect/worker'
 import { connectorPath } from '@ottla/platform/internal/connect-api'
 import { readConnector } from 'ottla-connect/connector-file'
+import { type ConnectAccess, connectApi, requestConnect } from '../connection/connect-api.ts'
 import { InputError } from '../errors/report.ts'
 import { type OutputFormat, printOutcome, printRows, render } from '../output/format.ts'
 import { yaml } from '../output/lazy-yaml.ts'
-import { type ConnectAccess, connectApi, requestConnect } from './connect-api.ts'
 
 type Printing = ConnectAccess & { readonly output: OutputFormat }
 

@@ -9,9 +9,9 @@ import {
   withoutDuplicateGaps,
 } from '@ottla/operations'
 import { messageOf } from '@ottla/platform'
-import type { ConnectAccess } from '../connect-worker/connect-api.ts'
-import { isForbidden, isRefused, serviceRequest } from '../connect-worker/service-request.ts'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
+import type { ConnectAccess } from '../connection/connect-api.ts'
+import { isForbidden, isRefused, serviceRequest } from '../connection/service-request.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { type OutputFormat, printOutcome, printRows } from '../output/format.ts'
 import { printNotice } from '../output/status-line.ts'

@@ -1,6 +1,6 @@
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import type { ConnectAccess } from '../connect-worker/connect-api.ts'
 import { findBrokerLogin } from '../connection/broker-login.ts'
+import type { ConnectAccess } from '../connection/connect-api.ts'
 import { currentProfile, existingProfile } from './profile-files.ts'
 
 const PORTS = { connect: 8083, tables: 8181, sql: 8088 }

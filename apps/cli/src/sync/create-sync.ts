@@ -9,8 +9,8 @@ import {
   type SyncPlan,
 } from '@ottla/connect-databases/sync'
 import { isSecretSetting, messageOf } from '@ottla/platform'
-import { requestService } from '../connect-worker/connect-api.ts'
 import { withClient } from '../connection/cluster-access.ts'
+import { requestService } from '../connection/connect-api.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { printData, printOutcome } from '../output/format.ts'
 import { printable } from '../output/printable.ts'

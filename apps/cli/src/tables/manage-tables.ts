@@ -1,5 +1,5 @@
 import type { TableDescription, TableSummary } from '@ottla/operations'
-import { type ConnectAccess, requestService } from '../connect-worker/connect-api.ts'
+import { type ConnectAccess, requestService } from '../connection/connect-api.ts'
 import { type OutputFormat, printData, printOutcome, printRows, tableOf } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
 import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
