@@ -274,6 +274,13 @@ describe.skipIf(isMissing('PostgreSQL') || isMissing('SQLite'))(
         expect.stringMatching(/^注文 db.public.___\w{8}$/),
         '顧客 db.public.__',
       ])
+      // Release 0.5 could store one topic for both.
+      Object.assign(scene.stateOf('注文')!, { topic: 'db.public.__' })
+      await target.sql('DELETE FROM 顧客')
+      await target.sql('DELETE FROM 注文')
+      await scene.start()
+      for (const table of ['顧客', '注文']) await expectCopy(table)
+      expect(scene.stateOf('注文')!.topic).not.toBe(scene.stateOf('顧客')!.topic)
       expect(scene.worker.gaps).toEqual([])
     })
 
