@@ -150,7 +150,9 @@ export class Tolerance<Item> {
       let waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
       if (failure.kind === 'login') waitMs = delayAfter(failure, failureCount)
       else if (isOutage) waitMs = Math.min(delayAfter(failure, failureCount), delayMaxMs)
-      waits.set('converter', `${this.#options.pipeline.stage.label} failed: ${failure.reason}`)
+      const need =
+        error instanceof Error && error.cause instanceof RegistryClientError ? 'needs the schema registry' : 'failed'
+      waits.set('converter', `${this.#options.pipeline.stage.label} ${need}: ${failure.reason}`)
       counters.add('failures')
       await pause(clock, Math.min(waitMs, Math.ceil(leftMs) + 1), signal)
       // Stopping does not skip the record: the task's next run reads it again.

@@ -10,7 +10,7 @@ import {
   RemoteStorageError,
 } from '@ottla/tiered-storage'
 import type { StringMap } from '../format/metadata.ts'
-import { PermanentError } from '../format/permanent-error.ts'
+import { PermanentError, RejectedLoginError } from '../format/permanent-error.ts'
 import { type Location, parseLocation, STORAGE_NAMES } from './locations.ts'
 import type { TableFiles } from './table-files.ts'
 
@@ -133,6 +133,7 @@ async function closeStores(stores: readonly (Promise<ObjectStore> | undefined)[]
 }
 
 function classify(error: unknown): unknown {
-  const isPermanent = error instanceof RemoteStorageError && (error.kind === 'denied' || error.kind === 'settings')
-  return isPermanent ? new PermanentError(error.message, { cause: error }) : error
+  if (!(error instanceof RemoteStorageError)) return error
+  if (error.kind === 'denied') return new RejectedLoginError(error.message, { cause: error })
+  return error.kind === 'settings' ? new PermanentError(error.message, { cause: error }) : error
 }

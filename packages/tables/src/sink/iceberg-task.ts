@@ -68,8 +68,6 @@ export class IcebergTask implements SinkTask {
       else await this.#write(this.#session, records)
     } catch (error) {
       this.#dropSession()
-      if (error instanceof RemoteStorageError && error.kind === 'denied')
-        throw new ConnectError(error.message, { cause: error, failureClass: 'login' })
       if (isPermanent(error)) throw error
       this.#failureCount += 1
       if (error instanceof FencedError && this.#failureCount === 1) {
