@@ -1,8 +1,3 @@
--- A table's topic and schema exist once the connector has read its first row.
-ASSERT TOPIC 'shop.public.customers' TIMEOUT 2 MINUTES;
-ASSERT TOPIC 'shop.public.orders' TIMEOUT 2 MINUTES;
-ASSERT TOPIC 'shop.public.items' TIMEOUT 2 MINUTES;
-
 CREATE TABLE customers (pk BIGINT PRIMARY KEY) WITH (KAFKA_TOPIC='shop.public.customers', VALUE_FORMAT='AVRO');
 CREATE TABLE orders (pk BIGINT PRIMARY KEY) WITH (KAFKA_TOPIC='shop.public.orders', VALUE_FORMAT='AVRO');
 CREATE TABLE items (pk BIGINT PRIMARY KEY) WITH (KAFKA_TOPIC='shop.public.items', VALUE_FORMAT='AVRO');

@@ -30,12 +30,6 @@ export const failingCells: readonly FailingCell[] = [
   },
   {
     job: 'live-view',
-    events: ['set-up'],
-    symptom: /The registry has no subject/,
-    cause: "`apply` does not wait for a capture connector's topics and schemas, so the script needs ASSERT statements.",
-  },
-  {
-    job: 'live-view',
     events: ['new-field', 'new-field-default'],
     symptom: /There is no column DISCOUNT/,
     cause: 'A SQL table keeps the columns that it first inferred.',
@@ -52,12 +46,6 @@ export const failingCells: readonly FailingCell[] = [
     symptom: /stopped task shop-changes.*not a valid decimal/,
     cause:
       'One NaN stops the capture of all tables. It stays in the log, so correcting the row and restarting does not help.',
-  },
-  {
-    job: 'archive',
-    events: ['new-field', 'new-field-default'],
-    symptom: /instead of .*,phone/,
-    cause: 'A SQL stream keeps the columns that it first inferred.',
   },
   {
     job: 'cluster',

@@ -25,7 +25,7 @@ const REVENUE = `
 const REPORT = `SELECT country, concat_ws(' ', items, total::float8, (to_jsonb(revenue) ->> 'discount')::float8) FROM revenue`
 const LOOKUP = `SELECT * FROM revenue WHERE country IN (${COUNTRIES.map((name) => `'${name}'`)});`
 
-async function start(site: Site, { isWithoutAsserts = false } = {}) {
+async function start(site: Site) {
   const server = await startDatabaseServer(site)
   const source = await createDatabase(site, server, 'source', 'shop')
   const target = await createDatabase(site, server, 'target', 'reports')
@@ -44,7 +44,6 @@ async function start(site: Site, { isWithoutAsserts = false } = {}) {
     TARGET_PORT: String(target.port),
     TARGET_PASSWORD: PASSWORD,
   })
-  if (isWithoutAsserts) site.write('revenue.sql', site.read('revenue.sql').replace(/^ASSERT .*/gm, ''))
   await site.run(APPLY)
   return {
     source,
@@ -129,8 +128,7 @@ export const liveView: Job = {
   name: 'live-view',
   size: { files: ['kafka.yaml', 'revenue.sql'], unit: 'lines', limit: 60 },
   year: {
-    // A job should need no statement that only works around the order of `apply`.
-    'set-up': cell(runQuietly, { isWithoutAsserts: true }),
+    'set-up': cell(runQuietly),
     restart: cell(restartAll),
     'broker-away': cell(takeAway('broker', /broker/)),
     'registry-away': cell(takeRegistryAway('worker', 'sql')),
