@@ -31,14 +31,8 @@ export const failingCells: readonly FailingCell[] = [
   {
     job: 'live-view',
     events: ['new-field', 'new-field-default'],
-    symptom: /There is no column DISCOUNT/,
-    cause: 'A SQL table keeps the columns that it first inferred.',
-  },
-  {
-    job: 'live-view',
-    events: ['more-partitions'],
-    symptom: /wrong result/,
-    cause: 'The query stops, and its advice does not lead to the right result.',
+    symptom: /The query of REVENUE cannot be replaced/,
+    cause: 'A query with state cannot gain a column, and `apply` does not rebuild it.',
   },
   {
     job: 'live-view',

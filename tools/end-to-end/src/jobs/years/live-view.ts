@@ -92,25 +92,13 @@ function addColumn(clause: string): ViewEvent {
   }
 }
 
-/** If the query stops, this follows its advice word for word. */
-const addPartitions: ViewEvent = async ({ site, job, observer }) => {
-  site.excuse('sql')
+const addPartitions: ViewEvent = async ({ site, observer }) => {
   observer.allowAnyStatus()
   await site.run('ottla topics alter shop.public.items --partitions 3')
   // The worker would otherwise use the new partitions only after five minutes.
   await site.run('ottla connect restart shop-changes')
-  for (const endMs = performance.now() + NEW_PARTITIONS_WITHIN_MS; performance.now() < endMs; ) {
-    await observer.watch(10_000)
-    const { text: advice } = await job.status()
-    if (!advice.includes('SWAP WITH')) continue
-    const settings = advice.match(/SET '[^']+'='[^']+';/g) ?? []
-    const query = /SELECT country.*/s.exec(site.read('revenue.sql'))
-    site.write('rebuild.sql', `${settings.join('')} CREATE TABLE revenue_2 AS ${query}`)
-    await site.run('ottla sql -f rebuild.sql')
-    await observer.watch(30_000)
-    await site.run("ottla sql -e 'ALTER TABLE revenue SWAP WITH revenue_2;'")
-    return
-  }
+  await observer.watch(30_000)
+  await observer.expectResult(NEW_PARTITIONS_WITHIN_MS)
 }
 
 /** A decimal has no NaN. The status must report the row's table, and the corrected row must arrive after a restart. */
