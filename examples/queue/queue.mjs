@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect, json, succeeded, topic } from '@ottla/client'
 
-const client = await connect({ bootstrapServers: process.argv[2] ?? '127.0.0.1:9092' })
+const client = await connect({ bootstrapServers: process.argv[2] ?? '127.0.0.1:9092', defaults: 'safe-v1' })
 const mails = topic(`mails-${Date.now()}`, { value: json() })
 const groupId = `${mails.name}-senders`
 

@@ -1,4 +1,4 @@
-SET 'auto.offset.reset'='earliest';
+SET 'defaults'='safe-v1';
 
 CREATE STREAM IF NOT EXISTS orders WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='AVRO');
 

@@ -38,7 +38,7 @@ await createMissingTopics(client, [...example.topics.map(({ name }) => name), de
 const app = new KafkaStreams(example.topology(), {
   applicationId,
   client,
-  processingGuarantee: 'exactly_once_v2',
+  defaults: 'safe-v1',
   stateDir: flags['state-dir'],
   applicationServer: flags.port && `127.0.0.1:${flags.port}`,
   deserializationExceptionHandler: logAndContinue,

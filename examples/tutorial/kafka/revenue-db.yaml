@@ -1,3 +1,4 @@
+defaults: safe-v1
 connectors:
   revenue-db:
     config:

@@ -6,7 +6,6 @@ process.once('SIGINT', () => client.close())
 const consumer = client.consumer({
   groupId: 'shipping',
   topics: [orders],
-  autoOffsetReset: 'earliest',
 })
 for await (const { key, value } of consumer) {
   if (value !== null) console.log(`shipping order ${value.id} to ${key} in ${value.country}`)

@@ -4,10 +4,10 @@ const changes = {
   'event.processing.failure.handling.mode': { value: 'fail', risk: 'A change that cannot be converted is skipped.' },
 }
 
+/** A value that cannot be converted is a gap, which a user can acknowledge. With the mode `fail`, no restart would pass it. */
 const rows = {
   ...changes,
   'skipped.operations': { value: 'none', risk: 'Copies miss the skipped changes, such as truncations.' },
-  'event.converting.failure.handling.mode': { value: 'fail', risk: 'A value that cannot be converted becomes null.' },
   'decimal.handling.mode': { value: 'precise', risk: 'Decimals are rounded.', alsoSafe: ['string'] },
 }
 
