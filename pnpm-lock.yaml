@@ -502,6 +502,9 @@ importers:
       '@ottla/storage':
         specifier: workspace:*
         version: link:../../packages/storage
+      '@ottla/zookeeper-migration':
+        specifier: workspace:*
+        version: link:../../packages/zookeeper-migration
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2

@@ -17,6 +17,8 @@ export interface LoadedConfig {
   readonly ambiguous: readonly string[]
   /** Whether the settings were written for ZooKeeper mode, in which Kafka needs no formatting step. */
   readonly wasZooKeeperMode?: boolean
+  /** The settings as the user gave them. */
+  readonly entries?: ReadonlyMap<string, string>
 }
 
 /** Loads the settings from a Kafka properties file. Without a file, uses the defaults for a single node. */
@@ -33,7 +35,7 @@ export function loadBrokerConfig({ file, overrides }: Pick<ServerArguments, 'fil
   }
   const parsed = parseSettings(settings, (name) => settings.has(name) && !given.has(name))
   if (wasZooKeeperMode && parsed.config !== undefined) requireSingleNode(parsed.config, file)
-  return { parsed: withWarning(parsed, warning), repeated, ambiguous, wasZooKeeperMode }
+  return { parsed: withWarning(parsed, warning), repeated, ambiguous, wasZooKeeperMode, entries: given }
 }
 
 export function withWarning(parsed: ParsedBrokerConfig, warning: ConfigWarning | undefined): ParsedBrokerConfig {

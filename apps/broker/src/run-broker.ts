@@ -106,8 +106,10 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     // A supervised broker does not listen for metrics itself; the supervisor serves those of all its brokers.
     const monitoring = await startMonitoring(config, platform, metrics)
     if (node === undefined) await monitoring?.listen()
-    const storage = await prepareStorage?.(config, platform)
     const onFatal = (error: Error) => exitOnFatal(logger, error)
+    if (loaded.wasZooKeeperMode && loaded.entries !== undefined)
+      await (await import('./other-brokers.ts')).watchZooKeeper(loaded.entries, config, platform, onFatal)
+    const storage = await prepareStorage?.(config, platform)
     const stop = new AbortController()
     const findLocalRegistry = async () => companions?.findRegistry()
     const place = registryPlaceOf(config)

@@ -15,7 +15,15 @@ const REPLICA_COUNTS = [
   'min.insync.replicas',
 ]
 
-const NOT_NEEDED = 'ZooKeeper is not needed and is not contacted'
+const NOT_NEEDED = 'ZooKeeper is not needed'
+
+export const USE_A_QUORUM = `Ottla's brokers do not form a cluster through ZooKeeper.
+Replace zookeeper.connect with process.roles=broker,controller, a CONTROLLER listener and controller.quorum.voters=ID@HOST:PORT,...
+In containers, remove KAFKA_ZOOKEEPER_CONNECT, give each broker its own KAFKA_BROKER_ID and an empty volume, and add these
+variables, with the ids and host names of all brokers:
+  KAFKA_PROCESS_ROLES=broker,controller
+  KAFKA_CONTROLLER_QUORUM_VOTERS=1@host1:9190,2@host2:9190,3@host3:9190
+If KAFKA_LISTENER_SECURITY_PROTOCOL_MAP is set, add CONTROLLER:PLAINTEXT to it.`
 
 export function namesZooKeeper(settings: Settings): boolean {
   const isMigrating = settings.get('zookeeper.metadata.migration.enable')?.trim().toLowerCase() === 'true'
@@ -67,9 +75,5 @@ export function requireSingleNode(config: BrokerConfig, file = 'server.propertie
   }
   const name = REPLICA_COUNTS.find((one) => Number(config.layers.static.get(one)) > 1)
   if (name === undefined) return
-  throw new UsageError(
-    `zookeeper.connect is set, and ${name} needs several brokers, but Ottla's brokers do not find each other through ZooKeeper.\n` +
-      'Replace zookeeper.connect with process.roles=broker,controller, a CONTROLLER listener and ' +
-      'controller.quorum.voters=1@host1:9093,2@host2:9093,3@host3:9093.',
-  )
+  throw new UsageError(`zookeeper.connect is set, and ${name} needs several brokers, but ${USE_A_QUORUM}`)
 }

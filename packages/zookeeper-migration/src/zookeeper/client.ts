@@ -17,12 +17,14 @@ export interface ZooKeeperAccess {
 }
 
 const NO_NODE = -101
+const NODE_EXISTS = -110
+const ALL_PERMISSIONS = 31
 const NO_AUTH = -102
 const SASL_REQUIRED = -124
 /** A znode's version follows four int64 fields in its status: two zxids and two timestamps. */
 const BYTES_BEFORE_VERSION = 32
 
-/** A ZooKeeper client that can only read. */
+/** A ZooKeeper client that can read and create znodes, but changes none that exists. */
 export class ZooKeeperClient implements ZnodeReader {
   readonly chroot: string
   readonly #session: Session
@@ -71,6 +73,20 @@ export class ZooKeeperClient implements ZnodeReader {
       return found
     })
     return names?.sort() ?? []
+  }
+
+  /** Creates an empty znode unless it exists. An ephemeral one ends with the session. */
+  async create(path: string, mode: 'persistent' | 'ephemeral'): Promise<void> {
+    const acls = [1, ALL_PERMISSIONS, 'world', 'anyone']
+    const { code } = await this.#session.request(
+      opcodes.create,
+      this.chroot + path,
+      '',
+      ...acls,
+      mode === 'ephemeral' ? 1 : 0,
+    )
+    if (code !== 0 && code !== NODE_EXISTS)
+      throw new MigrationError(`cannot create the znode ${path}: error code ${code}`)
   }
 
   close(): Promise<void> {

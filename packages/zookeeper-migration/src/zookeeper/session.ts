@@ -1,8 +1,8 @@
 import { type Clock, pushAll, type Socket, type Timer } from '@ottla/platform'
 import { Reader } from '@ottla/protocol'
 
-/** The request types that this client sends. None of them changes a znode. */
-export const opcodes = { getData: 4, getChildren: 8, sync: 9, auth: 100, sasl: 102, close: -11 } as const
+/** The request types that this client sends. */
+export const opcodes = { create: 1, getData: 4, getChildren: 8, sync: 9, auth: 100, sasl: 102, close: -11 } as const
 
 /** A field of a request: an int32, a boolean, or bytes with their length in front. */
 export type Field = number | boolean | string | Uint8Array
