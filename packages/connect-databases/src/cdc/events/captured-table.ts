@@ -20,6 +20,9 @@ import { adjustFieldName, adjustSchemaName, nameTopic } from './names.ts'
 import { type Row, type StructField, StructReader } from './struct-reader.ts'
 import { nameOfTable, parseKeyRules, type TableId } from './table-selection.ts'
 
+const PASS_BAD_VALUE =
+  'A logged change keeps this value even if its row is corrected. To write such values as null, set event.converting.failure.handling.mode=warn, and acknowledge the gap that follows'
+
 export interface CapturedColumn<Cell = string> {
   readonly name: string
   /** The mapping of the column's values. A column without one is left out of records. */
@@ -231,7 +234,10 @@ export class CapturedTable<Cell = string> {
 
   readonly #onBadValue = (field: string, error: DataError): void => {
     const mode = this.#capture.settings['event.converting.failure.handling.mode']
-    if (mode === 'fail') throw new DataError(`column ${field}: ${error.message}`)
+    if (mode === 'fail') {
+      const isReadAgain = this.#capture.settings['copy.exact']
+      throw new DataError(`column ${field}: ${error.message}${isReadAgain ? '' : `. ${PASS_BAD_VALUE}`}`)
+    }
     if (this.#reportedColumns.has(field)) return
     this.#capture.context.logger[mode === 'warn' ? 'warn' : 'debug'](
       { table: this.name, column: field, error },
