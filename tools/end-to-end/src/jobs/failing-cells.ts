@@ -35,13 +35,6 @@ export const failingCells: readonly FailingCell[] = [
     cause: 'A query with state cannot gain a column, and `apply` does not rebuild it.',
   },
   {
-    job: 'live-view',
-    events: ['bad-record'],
-    symptom: /stopped task shop-changes.*not a valid decimal/,
-    cause:
-      'One NaN stops the capture of all tables. It stays in the log, so correcting the row and restarting does not help.',
-  },
-  {
     job: 'cluster',
     events: ['full-disk'],
     symptom: /writes stalled/,

@@ -10,7 +10,7 @@ import {
   takeRegistryAway,
 } from '../events.ts'
 import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
-import type { Row } from '../observer.ts'
+import { type Row, Violation } from '../observer.ts'
 import { createDatabase, PASSWORD, startDatabaseServer } from '../site/databases.ts'
 import { readHealth, startBroker, startRegistry, startSqlServer, startWorker } from '../site/servers.ts'
 import { COUNTRIES, Shop } from '../site/shop.ts'
@@ -101,13 +101,16 @@ const addPartitions: ViewEvent = async ({ site, observer }) => {
   await observer.expectResult(NEW_PARTITIONS_WITHIN_MS)
 }
 
-/** A decimal has no NaN. The status must report the row's table, and the corrected row must arrive after a restart. */
+/** A decimal has no NaN. The status must name the table, and a command after which the corrected row arrives. */
 const writeBadValue: ViewEvent = async ({ site, job, observer }) => {
   await job.source.query("INSERT INTO items (id, order_id, amount) VALUES (99, 1, 'NaN')")
   await observer.expectStatus(/items/)
   observer.allowAnyStatus()
   await job.source.query('UPDATE items SET amount = 1 WHERE id = 99')
-  await site.run('ottla connect restart shop-changes')
+  const { text } = await job.status()
+  const [advice] = /(?<=run: )ottla [\w -]+$/m.exec(text) ?? []
+  if (advice === undefined) throw new Violation(`the status names no command: ${text}`)
+  await site.run(advice)
 }
 
 const cell = cellsOf(start)
