@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { startTestRegistry, type TestRegistry } from '../testing/test-registry.ts'
+import { associationRoutes } from './association-routes.ts'
 
 let registry: TestRegistry
 
@@ -79,3 +80,20 @@ it('deletes only an association, or its subject too', async () => {
   expect(await ask('DELETE', '/associations/resources/cluster:orders')).toMatchObject([404, { error_code: 40410 }])
   expect(await ask('GET', '/subjects?deleted=true')).toEqual([200, []])
 })
+
+it.each(['POST /associations', 'PUT /associations'] as const)(
+  "%s rejects one's own subject for another's topic",
+  async (name) => {
+    const route = associationRoutes({ change: async () => [] } as never, {} as never)[name]!
+    const rights = (_operation: string, resource: string) => resource.startsWith('Subject:shop.')
+    const associate = (resourceName: string) =>
+      route({
+        params: {},
+        query: {},
+        rights,
+        body: { ...orders, resourceName, associations: [{ subject: 'shop.Order' }] },
+      })
+    await expect(associate('shop.orders')).resolves.toMatchObject({ resourceName: 'shop.orders' })
+    await expect(associate('bank.orders')).rejects.toThrow('bank.orders')
+  },
+)

@@ -23,7 +23,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
     const dryRun = isSet(call.query, 'dryRun')
     const request = parseAssociations(body, { context: contextOf(call), dryRun })
     for (const requested of request.associations) {
-      checkMayWrite(call, subjectOf(request, requested))
+      checkMayAssociate(call, { ...request, ...requested, subject: subjectOf(request, requested) })
       checkReferences(call, subjectOf(request, requested), requested.schema?.references)
     }
     // Validate first, so that no schema is registered for an association that would then be rejected.
@@ -58,7 +58,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
         associationTypes: listOf(query.associationType),
         cascade: isSet(call.query, 'cascadeLifecycle'),
       })
-      for (const { subject } of change.answer) checkMayWrite(call, subject)
+      for (const association of change.answer) checkMayAssociate(call, association)
       return { records: isSet(call.query, 'dryRun') ? [] : change.records, answer: undefined }
     })
   /** Handles one request of a batch. All of its operations must have the same `opType`. */
@@ -108,6 +108,15 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
       }),
     'POST /associations::batchMutate': (call) => batch(call, (request) => mutate(call, request)),
   }
+}
+
+/** Serializers follow an association, so it needs the permission to change the topic's own subject too. */
+function checkMayAssociate(
+  call: Call,
+  { subject, resourceName, associationType }: Pick<Association, 'subject' | 'resourceName' | 'associationType'>,
+): void {
+  checkMayWrite(call, subject)
+  checkMayWrite(call, `${resourceName}-${associationType}`)
 }
 
 /** Runs a batch. Each request gets its own result, so that a rejected request does not fail the others. */
