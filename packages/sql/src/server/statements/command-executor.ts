@@ -29,7 +29,7 @@ const SIDE_TOPICS = [
   ['ksql.streams.late.records.topic.name', 'topic for late records'],
 ] as const
 
-interface Parts {
+export interface ExecutorParts {
   readonly context: ServiceContext
   readonly commands: CommandStore
   readonly persistent: PersistentQueries
@@ -44,9 +44,9 @@ interface Planning {
 
 /** Runs the statements that change the catalog. */
 export class CommandExecutor {
-  readonly #parts: Parts
+  readonly #parts: ExecutorParts
 
-  constructor(parts: Parts) {
+  constructor(parts: ExecutorParts) {
     this.#parts = parts
   }
 

@@ -17,10 +17,9 @@ import type { StatementOf } from '../../syntax/statement.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { KafkaCluster } from '../cluster/kafka-cluster.ts'
 import { ServiceError } from '../service-error.ts'
-import { CommandExecutor } from './command-executor.ts'
+import { CommandExecutor, type ExecutorParts } from './command-executor.ts'
 import type { Entity } from './entity.ts'
 import { Session } from './session.ts'
-import type { StatementParts } from './statement-runner.ts'
 import { hideSuggestion, listUsedNames, requireVisible } from './visibility.ts'
 
 interface Script {
@@ -44,7 +43,7 @@ interface Preview {
   problem?: string
 }
 
-export async function previewScript(json: string, parts: StatementParts, caller: SqlCaller): Promise<Entity> {
+export async function previewScript(json: string, parts: ExecutorParts, caller: SqlCaller): Promise<Entity> {
   const script = parseScript(json, parts.context.settings.get('ksql.server.request.max.statements'))
   const previewer = new Previewer(parts, caller)
   await previewer.assume(script)
@@ -78,13 +77,13 @@ function parseScript(json: string, countMax: number): Script {
 }
 
 class Previewer {
-  readonly #parts: StatementParts
+  readonly #parts: ExecutorParts
   readonly #caller: SqlCaller
   readonly #cluster: ClusterSandbox
   #catalog: Catalog
   #sequence: number
 
-  constructor(parts: StatementParts, caller: SqlCaller) {
+  constructor(parts: ExecutorParts, caller: SqlCaller) {
     this.#parts = parts
     this.#caller = caller
     this.#cluster = new ClusterSandbox(new KafkaCluster(parts.context, caller))
