@@ -42,6 +42,9 @@ export function isTransient(error: unknown): error is SqlError {
 /** Adds a connector's retry settings to an outage or a rejected login, for the worker. Other errors are unchanged. */
 export function withRetrySettings(cause: unknown, retry: Pick<FailureOptions, 'retryDelayMs' | 'retryLimit'>): unknown {
   if (!(cause instanceof SqlError) || cause.failureClass === 'permanent') return cause
+  // Like a password, TLS settings that have never worked are wrong, and waiting would hide that.
+  if (/SSL|TLS|CERT|UNABLE_TO_VERIFY/.test(cause.code ?? '') || cause.message.includes('does not support SSL'))
+    return new ConnectError(cause.message, { cause, failureClass: 'login', ...retry })
   return new (cause.kind === 'transient' ? RetriableError : ConnectError)(cause.message, { cause, ...retry })
 }
 

@@ -609,7 +609,7 @@ describe.skipIf(isMissing('MariaDB'))('MariaDB', () => {
       )
     const [select, lockTables, replication] = [1, 2 ** 17, 3 * 2 ** 19]
     const login = { 'database.user': 'limited', 'database.password': '' }
-    await expect(start(login)).rejects.toMatchObject({ kind: 'other' })
+    await expect(start(login)).rejects.toMatchObject({ name: 'ConnectError', cause: { failureClass: 'login' } })
     await grant(select + replication)
     await expect(snapshot(login)).rejects.toThrow('needs RELOAD or LOCK TABLES')
     await snapshot({ ...login, 'snapshot.locking.mode': 'none' })
@@ -645,7 +645,10 @@ describe.skipIf(isMissing('MariaDB'))('MariaDB', () => {
     await sql('SET GLOBAL binlog_row_image = MINIMAL')
     await expect(start().finally(() => sql('SET GLOBAL binlog_row_image = FULL'))).rejects.toThrow('must be FULL')
     await expect(start({ 'database.ssl.keystore': directory })).rejects.toThrow('keystore cannot be read')
-    await expect(start({ 'database.ssl.mode': 'required' })).rejects.toMatchObject({ code: 'HANDSHAKE_NO_SSL_SUPPORT' })
+    await expect(start({ 'database.ssl.mode': 'required' })).rejects.toMatchObject({
+      failureClass: 'login',
+      cause: { code: 'HANDSHAKE_NO_SSL_SUPPORT' },
+    })
   })
 
   it("classifies the server's errors, and never drops TLS that a URL requires", async () => {
