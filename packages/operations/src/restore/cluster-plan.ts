@@ -2,7 +2,7 @@ import { pushAll } from '@ottla/platform'
 import { InputError, UsageError } from '@ottla/record-io'
 import type { RemoteStorage } from '@ottla/tiered-storage'
 import { ClusterSnapshot, findStoredTopics, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
-import type { ClusterPlan, PlannedTopic } from './plan.ts'
+import type { ClusterPlan, PlannedGroup, PlannedTopic } from './plan.ts'
 import { findPart, planServices } from './service-plan.ts'
 import { describeLosses, describeTransactions, planPartitions } from './tiered-topic.ts'
 
@@ -76,8 +76,21 @@ export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnaps
     .filter(({ topicId }) => !topics.has(topicId))
     .map(({ topic, topicId }) => `the topic ${topic} with the id ${topicId}, which ottla tiered restore can bring back`)
   const services = planServices([...topics.values()], groups, metadata.links ?? [])
-  const notes = [...describeTransactions([...topics.values()].flatMap(({ plans }) => plans)), ...services.notes]
+  const notes = [
+    ...describeTransactions([...topics.values()].flatMap(({ plans }) => plans)),
+    ...services.notes,
+    ...describeSkips(services.groups),
+  ]
   return { ...metadata, ...services, notes, savedMs, losses, omitted: [...omitted, ...unlisted, ...services.omitted] }
+}
+
+/** A snapshot can be newer than the last copied segment of a group's output, and nothing records which topics that is. */
+function describeSkips(groups: readonly PlannedGroup[]): string[] {
+  const ids = groups.filter(({ offsets }) => offsets.some(({ offset }) => offset > 0)).map(({ groupId }) => groupId)
+  if (ids.length === 0) return []
+  return [
+    `these groups can skip restored records whose results in other topics were lost: ${ids.join(', ')}. If one writes to topics, move it back with ottla groups reset-offsets before it starts`,
+  ]
 }
 
 /** New records reuse the offsets of the lost ones, so a group that stayed beyond the restored end would skip them. */
