@@ -2,7 +2,7 @@ import { noteSituation } from '@ottla/platform'
 import { findTrustedSources, REPARTITION_SETTING } from '../catalog/key-placement.ts'
 import type { Step } from '../catalog/query-plan.ts'
 import type { Source } from '../catalog/source.ts'
-import type { PlanContext } from '../plan/context.ts'
+import { isNewInFlink, type PlanContext } from '../plan/context.ts'
 import { createKeyLocator } from '../run/key-partitions.ts'
 import type { Cluster } from './cluster.ts'
 
@@ -13,7 +13,9 @@ export async function planForPlacement<T>(
   context: PlanContext,
   cluster: Cluster,
 ): Promise<T> {
-  const mode = context.settings[REPARTITION_SETTING]?.trim().toLowerCase() ?? 'auto'
+  // Flink shuffles by key, so the partitioner of an input does not matter there.
+  const mode =
+    context.settings[REPARTITION_SETTING]?.trim().toLowerCase() ?? (isNewInFlink(context) ? 'always' : 'auto')
   // A headless server plans its queries at every start, so their plans must not depend on the records.
   const samples = mode === 'auto' && context.tolerate === undefined
   const [checked, scatteredTopics] = [new Set<string>(), new Set<string>()]

@@ -38,6 +38,11 @@ export function chooseDialect(settings: PlanContext['settings'], catalog: Catalo
   throw new SqlError('invalid-property', `The setting ${DIALECT_SETTING} must be ksqldb or flink.`)
 }
 
+/** Whether a query gets Flink's guarantees by default. One of a headless server may have state from a plan without them. */
+export function isNewInFlink({ settings, catalog, tolerate }: PlanContext): boolean {
+  return tolerate === undefined && chooseDialect(settings, catalog) !== undefined
+}
+
 /** Reads a boolean setting. Returns undefined if it is not set. */
 export function readFlag(settings: PlanContext['settings'], name: string): boolean | undefined {
   const text = settings[name]?.trim().toLowerCase()

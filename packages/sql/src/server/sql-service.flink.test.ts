@@ -55,3 +55,23 @@ test('a client gets the whole old row of an update whose key it has not selected
 test('only a request can choose the dialect', () => {
   expect(() => SqlSettings.parse([['ksql.dialect', 'flink']])).toThrow('with SET')
 })
+
+const upsertTable = (name: string, columns: string) =>
+  `CREATE TABLE ${name} (k STRING, ${columns}, PRIMARY KEY (k) NOT ENFORCED) WITH ('connector'='upsert-kafka', 'topic'='${name}', 'key.format'='raw', 'value.format'='json');`
+
+test('a new query joins keys of any partitioner, and is exactly once', { tags: 'slow' }, () =>
+  SimulatedService.run(async (sql) => {
+    for (const name of ['a', 'b']) await sql.client.admin.createTopic({ name, partitions: 3 })
+    await sql.execute(`${FLINK} ${upsertTable('a', 'x INT')} ${upsertTable('b', 'y INT')} ${upsertTable('c', 'total INT')}
+      INSERT INTO c SELECT a.k, x + y FROM a JOIN b ON a.k = b.k;`)
+    const { id, overriddenProperties } = await sql.describeLastQuery()
+    expect(overriddenProperties).toMatchObject({ 'ksql.streams.processing.guarantee': 'exactly_once_v2' })
+    await sql.write('a', [{ key: 'ann', partition: 0, value: { k: 'ann', x: 1 } }])
+    await sql.write('b', [{ key: 'ann', partition: 1, value: { k: 'ann', y: 2 } }])
+    await sql.world.sleep(30_000)
+    await sql.execute("CREATE STREAM results (total INT) WITH (KAFKA_TOPIC='c', VALUE_FORMAT='JSON');")
+    expect(await sql.query('SELECT total FROM results;')).toContain('3')
+    await sql.execute(`ALTER QUERY ${id} UNSET 'processing.guarantee';`)
+    expect((await sql.describeLastQuery()).executionPlan).toContain('a crash can count rows twice')
+  }),
+)

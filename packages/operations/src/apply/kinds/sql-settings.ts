@@ -68,11 +68,16 @@ export function compareSettings(
   const { values = [], all = [], error } = settings.get(settingStatementsOf(prelude)) ?? {}
   if (error !== undefined) findings.problem(at, `a SET or UNSET before this statement is invalid: ${error}`)
   if (query === undefined || error !== undefined) return
-  const leftovers = Object.keys(query.overriddenProperties).filter(
-    (name) =>
-      !values.some((one) => one.name === name) &&
-      all.find((one) => one.name === name)?.value !== query.overriddenProperties[name],
-  )
+  // The server gives each new query of Flink's dialect this setting.
+  const isImplied = (name: string) =>
+    query.overriddenProperties['ksql.dialect'] === 'flink' && query.overriddenProperties[name] === 'exactly_once_v2'
+  const leftovers = Object.keys(query.overriddenProperties)
+    .filter((name) => !isImplied(name))
+    .filter(
+      (name) =>
+        !values.some((one) => one.name === name) &&
+        all.find((one) => one.name === name)?.value !== query.overriddenProperties[name],
+    )
   warnOfLeftovers(findings, at, `the query ${query.id}`, leftovers, 'ALTER QUERY can unset most settings')
   for (const { name, value } of values) {
     const current = query.overriddenProperties[name] ?? 'its default'

@@ -250,7 +250,7 @@ export const querySettings = {
   [REPARTITION_SETTING]: choice(
     ['auto', 'always', 'never'],
     'auto',
-    "Whether a new query repartitions a source before it groups, joins or stores it by its key. `auto` does so if a sample has a key that is not in the partition that Kafka's Java client would choose. ksqlDB does not have this setting.",
+    "Whether a new query repartitions a source before it groups, joins or stores it by its key. `auto` does so if a sample has a key that is not in the partition that Kafka's Java client would choose. Flink's dialect defaults to `always`. ksqlDB does not have this setting.",
   ),
   [PREAGGREGATE_SETTING]: whole(
     0,
@@ -303,7 +303,7 @@ export const querySettings = {
   'ksql.streams.processing.guarantee': choice(
     ['at_least_once', 'exactly_once_v2'],
     'at_least_once',
-    'With `exactly_once_v2`, a persistent query writes its results, state and offsets in one transaction.',
+    "With `exactly_once_v2`, a persistent query writes its results, state and offsets in one transaction. That is the default of a new query in Flink's dialect.",
   ),
   'ksql.streams.task.on.gap': choice(
     ['continue', 'stop'],

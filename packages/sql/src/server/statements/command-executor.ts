@@ -20,6 +20,7 @@ import { buildQuery } from '../queries/query-runner.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Entity } from './entity.ts'
+import { withFlinkGuarantee } from './flink-guarantee.ts'
 import type { Session } from './session.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 
@@ -119,7 +120,8 @@ export class CommandExecutor {
   ): Promise<PreparedCommand> {
     const { context } = this.#parts
     if (context.hasLogins) await this.authorizeSchemas(statement, session.caller)
-    const planContext = session.toPlanContext(context, catalog, sequence)
+    const given = session.toPlanContext(context, catalog, sequence)
+    const planContext = 'select' in statement && statement.select ? await withFlinkGuarantee(given, context) : given
     const prepared = await prepareCommand(statement, session.substitute(text), planContext, cluster)
     if (prepared.command === undefined) return prepared
     const { change } = prepared.command

@@ -14,6 +14,7 @@ import type { ServiceContext } from '../service-context.ts'
 import { listWeakenings } from '../settings/defaults.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 import { toFieldInfo } from './entity.ts'
+import { warnOfGuarantee } from './flink-guarantee.ts'
 
 /** Describes sources and queries in the shapes of ksqlDB's API. */
 export class Descriptions {
@@ -92,6 +93,7 @@ export class Descriptions {
   /** Also describes a query that was planned for EXPLAIN and does not run. */
   describeQuery(query: PersistentQuery): object {
     const { id, plan } = query
+    const settings = this.#context.settings.withStored(query.settings)
     const statuses = this.#statusesOf(id)
     const ksqlHostQueryStatus = this.catalog.queries.get(id) === query ? this.#statesOf(id) : {}
     return {
@@ -102,7 +104,7 @@ export class Descriptions {
       sources: query.sources,
       sinks: plan.writesTopic ? [query.sink] : [],
       topology: buildQuery(this.#context, query).topology.describe(),
-      executionPlan: withWeakenings(explainPlan(plan), this.#context.settings.withStored(query.settings)),
+      executionPlan: withWeakenings(explainPlan(plan), settings, warnOfGuarantee(id, settings)),
       overriddenProperties: query.settings,
       ksqlHostQueryStatus,
       queryType: 'PERSISTENT',
@@ -224,6 +226,6 @@ function combine(states: readonly QueryState[]): QueryState | null {
 }
 
 /** Every client of ksqlDB's API shows the plan's text, but none would show a further field. */
-function withWeakenings(plan: string, { forPlans }: SqlSettings): string {
-  return [plan, ...listWeakenings(forPlans).map((message) => `Warning: ${message}`)].join('\n')
+function withWeakenings(plan: string, { forPlans }: SqlSettings, others: readonly string[] = []): string {
+  return [plan, ...[...listWeakenings(forPlans), ...others].map((message) => `Warning: ${message}`)].join('\n')
 }
