@@ -10,7 +10,7 @@ import { DeferredKeys } from '../postgres/deferred-keys.ts'
 import { fieldSchemaOf, valueAt } from '../transforms/change-record.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
 import { adjustFieldName, adjustSchemaName, nameTopic } from './names.ts'
-import { retryOrFail } from './retry.ts'
+import { captureFailure } from './retry.ts'
 import { orderForSnapshot, snapshotQueryOf, tableFilter } from './table-selection.ts'
 
 const origin = { source: {} }
@@ -192,7 +192,7 @@ it('fails only its own task at a row with too few cells, whatever the error sett
           .flatMap((change) => capture.events.ofChange(capture.table, change, origin))
           .map(() => ({ topic: 't', value: 'row', sourcePartition: { server: 's' }, sourceOffset: { lsn: 1 } }))
       return {
-        poll: () => read().catch(async (error: unknown) => Promise.reject(await retryOrFail(capture, error, 1))),
+        poll: () => read().catch((error: unknown) => Promise.reject(captureFailure(capture.settings, error))),
       }
     },
   })
