@@ -34,7 +34,11 @@ function checkRecords({ resultOf }: RecordResults, part: Part, bidCount: number)
   let expectedCount = 0
   for (let index = 0; index < bidCount; index++) if (resultOf(createBid(part, index))) expectedCount += 1
   return async ({ client, topic, starts, ends }) => {
-    const count = ends.reduce((sum, end, partition) => sum + end - starts[partition]!, 0)
+    // The markers of transactions have offsets too, so the records are counted.
+    let count = 0
+    for (const [partition, until] of ends.entries())
+      for await (const records of client.read({ topic, partition, from: starts[partition]!, until }).batches())
+        count += records.length
     if (count < expectedCount) return `it has ${count} of ${expectedCount} results`
     if (count > expectedCount) throw new Error(`${topic} has ${count} results instead of ${expectedCount}`)
     for (const [partition, end] of ends.entries()) {
