@@ -24,7 +24,13 @@ const listRoutesInto = (file) => `
       appendFileSync(${JSON.stringify(file)}, JSON.stringify([fastify.server.address().port, routes]) + '\\n'))
   })`
 
+const preview = (text: string, schemas: object[] = []) =>
+  `PREVIEW '${JSON.stringify({ statements: [{ text }], topics: [], schemas }).replaceAll("'", "''")}'`
 const STATEMENTS = [
+  preview("CREATE OR REPLACE STREAM orders (n INT) WITH (KAFKA_TOPIC='hr.staff', FORMAT='JSON');"),
+  preview("CREATE OR REPLACE STREAM staff WITH (KAFKA_TOPIC='shop.orders', VALUE_FORMAT='AVRO');"),
+  preview('CREATE OR REPLACE STREAM staff AS SELECT * FROM orders;'),
+  preview('', [{ subject: 'hr.staff-value', schema: '', references: [{ subject: 'shop.orders-value' }] }]),
   ...['STREAMS', 'TABLES', 'QUERIES', 'TOPICS'].flatMap((what) => [`SHOW ${what}`, `SHOW ${what} EXTENDED`]),
   ...['SHOW CONNECTORS', 'SHOW TYPES', 'DESCRIBE STREAMS', 'DESCRIBE TABLES EXTENDED', 'DESCRIBE FUNCTION ABS'],
   ...['DESCRIBE orders', 'DESCRIBE totals EXTENDED', 'DESCRIBE ledgr', 'DESCRIBE CONNECTOR `shop.report`'],
