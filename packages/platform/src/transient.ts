@@ -1,3 +1,5 @@
+import { classifyLibraryError, type ErrorFields, findWrappedError } from './library-failures.ts'
+
 /**
  * A failure that says nothing about the record: a service that a serde needs, such as a schema registry, is unavailable.
  * Consumers, Streams and Connect retry the record, and never skip it or send it to a dead letter topic.
@@ -69,11 +71,9 @@ const driverMessages: ReadonlySet<unknown> = new Set([
 /** Bounds the walk through an error's causes, which can form a cycle. */
 const CAUSES_MAX = 16
 
-type ErrorFields = Readonly<Record<string, unknown>>
-
 /**
- * Classifies a failure by the first error in its chain of causes that is known. It knows Node's network errors, the errors of `pg` and
- * `mysql2`, and any error with a `failureClass` or a boolean `isTransient`. All other failures are permanent.
+ * Classifies a failure by the first error in its chain of causes that is known. It knows Node's network errors, the errors of common
+ * database and HTTP libraries, and any error with a `failureClass` or a boolean `isTransient`. All other failures are permanent.
  *
  * @param classifyOther Classifies further errors of the chain, and returns undefined for those that it does not know.
  * @example
@@ -85,9 +85,10 @@ export function classifyFailure(
 ): FailureClass {
   let current = error
   for (let depth = 0; depth < CAUSES_MAX && typeof current === 'object' && current !== null; depth += 1) {
-    const found = classifyKnown(current as ErrorFields) ?? classifyOther?.(current)
+    const fields = current as ErrorFields
+    const found = classifyKnown(fields) ?? classifyOther?.(fields) ?? classifyLibraryError(fields)
     if (found !== undefined) return found
-    current = (current as ErrorFields).cause
+    current = fields.cause ?? findWrappedError(fields)
   }
   return 'permanent'
 }
