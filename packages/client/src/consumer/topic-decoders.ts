@@ -40,7 +40,7 @@ export class TopicDecoders {
     return decoder
   }
 
-  /** A record that was replayed into a retry topic has no header with its origin, and so names the retry topic itself. */
+  /** A record that another tool wrote to a retry topic may have no header with its origin, and then names the retry topic itself. */
   readonly #findRetried = (origin: string): RecordDecoder<unknown, unknown> => {
     const typed = this.#typedTopics
     if (typed.length === 0 || this.#hasOwnDefaults || this.#deserializers.has(origin)) return this.decoderOf(origin)

@@ -1,4 +1,5 @@
 import { type ConsumedRecord, failureHeaders, headerAsString } from '@ottla/client'
+import { RETRIED_TOPIC_HEADER } from '@ottla/client/internal'
 
 /** A record of a dead letter topic, separated into the failed record and the description of its failure. */
 export interface DeadLetter {
@@ -72,6 +73,20 @@ export function parseDeadLetter({ key, value, headers }: ConsumedRecord): DeadLe
     headers: headers.filter((header) => failure.get(header.key) !== header),
     hasRecord: convention !== shareGroups || key !== null || value !== null,
   }
+}
+
+/**
+ * Returns the headers with which a dead letter is replayed. If `consumer.run` wrote it, a target other than its source may
+ * be a retry topic, whose reader needs the source to choose the serdes.
+ */
+export function restoreHeaders(
+  record: ConsumedRecord,
+  { source, headers }: DeadLetter,
+  target: string,
+): DeadLetter['headers'] {
+  if (source === null || source === target || source !== headerAsString(record, failureHeaders.topic)) return headers
+  if (headers.some(({ key }) => key === RETRIED_TOPIC_HEADER)) return headers
+  return [...headers, { key: RETRIED_TOPIC_HEADER, value: new TextEncoder().encode(source) }]
 }
 
 /** Whether a record has the failure headers of a dead letter. */

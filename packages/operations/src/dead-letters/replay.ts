@@ -10,7 +10,7 @@ import { isReplaced } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import { InputError } from '@ottla/record-io'
 import { isUnknownTopic } from '../topics.ts'
-import { type DeadLetter, parseDeadLetter } from './dead-letter.ts'
+import { type DeadLetter, parseDeadLetter, restoreHeaders } from './dead-letter.ts'
 
 /** A summary of the dead letters that came from one topic. */
 export interface DeadLetterSource {
@@ -251,7 +251,8 @@ function sourceOf({ source }: DeadLetter): string | null {
 
 function restoreRecord(record: ConsumedRecord, letter: DeadLetter, route: Route): RecordToProduce {
   const { key, value, timestampMs } = record
-  const { source, partition, headers } = letter
+  const { source, partition } = letter
+  const headers = restoreHeaders(record, letter, route.target)
   const isSamePartition = route.target === source && partition !== undefined && partition < route.partitionCount
   return { key, value, headers, ...(timestampMs >= 0 && { timestampMs }), ...(isSamePartition && { partition }) }
 }

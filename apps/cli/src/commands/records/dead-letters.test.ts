@@ -1,5 +1,5 @@
 // @module-tag slow
-import type { RecordToProduce } from '@ottla/client'
+import { json, type RecordToProduce, string, topic as typedTopic } from '@ottla/client'
 import { replayDeadLetters } from '@ottla/operations'
 import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { awkwardRecords, type CommandFixture, startCommandFixture } from '../../testing/command-fixture.ts'
@@ -111,4 +111,32 @@ it.each([
   expect(await run('list', topic)).toMatchObject([{ replayed: 1, pending: 2 }])
   expect(await run('replay', topic, '--skip-rejected')).toMatchObject({ replayed: 1, rejected: 1 })
   expect(await run('list', topic)).toMatchObject([{ pending: 0 }])
+})
+
+it('keeps the type of a record that is replayed into a retry topic, also after it has failed again', async () => {
+  for (const name of ['counts', 'labels']) await kafka.topic(name, 1, [{ key: name, value: '7' }])
+  for (const name of ['typed.retry', 'typed.dead']) await kafka.topic(name, 1)
+  const topics = [
+    typedTopic('counts', { key: string(), value: json<number>() }),
+    typedTopic('labels', { key: string(), value: string() }),
+  ]
+  const consumer = kafka.client.consumer({ groupId: 'typed', topics, autoOffsetReset: 'earliest' })
+  const seen: Record<string, unknown[]> = { counts: [], labels: [] }
+  const running = consumer.run({
+    eachRecord({ key, value }) {
+      seen[key!]!.push(value)
+      throw new Error('not fixed yet')
+    },
+    onFailure: { retryTopics: [{ topic: 'typed.retry', delayMs: 0 }], deadLetterTopic: 'typed.dead' },
+  })
+  const expectDead = (count: number) =>
+    expect.poll(() => kafka.contents('typed.dead'), { timeout: 20_000 }).toHaveLength(count)
+  await expectDead(2)
+  await run('replay', 'typed.dead', '--to', 'typed.retry')
+  await expectDead(4)
+  await run('replay', 'typed.dead')
+  await expectDead(6)
+  await consumer.close()
+  await running
+  expect(seen).toEqual({ counts: [7, 7, 7, 7], labels: ['7', '7', '7', '7'] })
 })

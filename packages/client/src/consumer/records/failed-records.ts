@@ -28,8 +28,8 @@ export const failureHeaders = {
   due: 'x-due-ms',
 } as const
 
-/** The topic whose serdes read a retry record. It is only set if the record came with the origin of an earlier failure. */
-const RETRIED_TOPIC_HEADER = 'x-retried-topic'
+/** The topic whose serdes read a retry record. It is set if the record was replayed, or has the origin of an earlier failure. */
+export const RETRIED_TOPIC_HEADER = 'x-retried-topic'
 
 /**
  * The tolerated clock skew: how far the clock of the member that wrote a retry record may be ahead of this member's.
@@ -291,7 +291,9 @@ export class FailedRecords {
     const isOwnTopic = this.retryTopics.includes(record.topic) || record.topic === deadLetterTopic
     const retried = (isOwnTopic ? originalTopicOf(headers) : undefined) ?? record.topic
     if (next !== undefined && retried !== added[failureHeaders.topic]) added[RETRIED_TOPIC_HEADER] = retried
-    const ours: readonly string[] = [...Object.values(failureHeaders), RETRIED_TOPIC_HEADER]
+    const ours: string[] = Object.values(failureHeaders)
+    // A dead letter keeps this header, because it may be replayed into a retry topic.
+    if (next !== undefined) ours.push(RETRIED_TOPIC_HEADER)
     await send(next?.topic ?? deadLetterTopic, {
       ...bytes,
       headers: [
