@@ -15,6 +15,7 @@ export function checkHealth(context: ConsumerContext, reading: Reading, lifecycl
   if (waiter.isEnding) return createHealth('closed', 'the consumer was closed or its signal has aborted')
   if (failure !== undefined) return createHealth('failed', `reading has ended with ${describeFailure(failure.error)}`)
   const found = [...parts.watch.obstacles.values()]
+  if (parts.watch.lastOutage !== undefined && reading.busySinceMs !== undefined) found.push(parts.watch.lastOutage)
   const nowMs = cluster.clock.monotonicMs()
   const busyMs = Math.round(nowMs - (reading.busySinceMs ?? nowMs))
   const busy = `the application has been busy with its current records for ${busyMs} ms`

@@ -430,3 +430,23 @@ it.each(range(9))('loses nothing through random events, and repeats nothing in t
     expect(results.map(sorted)).toEqual([range(count).filter((id) => !isBad(id)), range(count).filter(isBad)])
   }, seed),
 )
+
+it('reports an outage after a rebalance, while the next call waits for its timeout', () =>
+  play(async (stage, client) => {
+    let isDown = true
+    const eachRecords = async () => {
+      await stage.world.sleep(15_000)
+      if (isDown) throw shutdown
+    }
+    await write(client, 10)
+    const { consumer } = join(stage)
+    void consumer.run({ eachRecords })
+    await stage.until(() => consumer.health().reason === 'outage')
+    void join(stage).consumer.run({ eachRecords })
+    await stage.until(() => consumer.assigned.length === 1)
+    await stage.world.sleep(8_000)
+    expect(consumer.health()).toMatchObject({ reason: 'outage', message: expect.stringContaining('shutting down') })
+    isDown = false
+    await stage.until(async () => (await committed(client)) === 10)
+    expect(consumer.health().status).toBe('working')
+  }))

@@ -213,7 +213,7 @@ export class FailedRecords {
   #wait(error: unknown, waitCount: number, state: RunState, record?: AnyRecord): Promise<boolean> {
     const reason = error instanceof DeadLetterLimitError ? 'dead-letter-limit' : 'outage'
     const subject = record === undefined ? 'a batch' : `${record.topic}-${record.partition} at offset ${record.offset}`
-    this.#watch.obstacles.set(state, createHealth(reason, `retrying ${subject} after ${describeFailure(error)}`))
+    this.#watch.onWaiting(state, createHealth(reason, `retrying ${subject} after ${describeFailure(error)}`))
     if (reason === 'outage' && !state.hasRunFailed())
       this.#watch.log('warn', { ...(record && locate(record)), waitCount, error }, 'waiting for an outage to end')
     return state.wait(backoffAfter(waitCount, OUTAGE_BACKOFF))

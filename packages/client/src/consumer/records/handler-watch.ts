@@ -8,6 +8,8 @@ const REPEAT_INTERVAL_MS = 10_000
 export class HandlerWatch {
   /** The reason for each current wait, by its owner. */
   readonly obstacles = new Map<object, Health>()
+  /** The outage that the last call met. It outlasts a wait that a rebalance has ended. */
+  lastOutage: Health | undefined
   /**
    * The dead letters since the last successful call, and since the last record that could be deserialized. They are
    * counted separately, because a whole batch is deserialized before its handler is called.
@@ -29,16 +31,24 @@ export class HandlerWatch {
   }
 
   onSucceeded(sinceMs: number): void {
+    this.lastOutage = undefined
     this.consecutive.failed = 0
     this.#cluster.metrics.onHandled(sinceMs)
   }
 
   onFailed(sinceMs: number): void {
+    this.lastOutage = undefined
     this.#cluster.metrics.onHandled(sinceMs)
     this.#cluster.metrics.countHandlerEvent('handler-failure')
   }
 
+  onWaiting(owner: object, health: Health): void {
+    this.obstacles.set(owner, health)
+    if (health.reason === 'outage') this.lastOutage = health
+  }
+
   onForwarded(fields: LogFields, isDeadLetter: boolean): void {
+    this.lastOutage = undefined
     if (isDeadLetter) this.#cluster.metrics.countHandlerEvent('dead-letter')
     this.log('warn', fields, isDeadLetter ? 'sent a record to the dead letter topic' : 'sent a record to a retry topic')
   }
