@@ -162,6 +162,21 @@ test('replicates records unchanged, and picks up new topics, partitions and conf
     ])
   }))
 
+test.each(['false', 'true'])('replicates the heartbeats of new clusters without a refresh (b->a.enabled=%s)', (back) =>
+  twoClusters(async ({ b, start, eventually }) => {
+    await start('one', { 'b->a.enabled': back, 'emit.heartbeats.enabled': 'true', 'refresh.topics.enabled': 'false' })
+    await eventually(async () => expect(await read(b, 'a.heartbeats')).not.toEqual([]))
+  }),
+)
+
+test('replicates records although the source cannot get its topic for heartbeats', () =>
+  twoClusters(async ({ a, b, start, eventually }) => {
+    await a.admin.createTopic({ name: 't' })
+    await write(a, 't', 0, 3)
+    await start('one', { 'emit.heartbeats.enabled': 'true', 'b->a.heartbeats.topic.replication.factor': '3' })
+    await eventually(async () => expect(await numbersIn(b, 'a.t')).toEqual([0, 1, 2]))
+  }))
+
 test('bidirectional replication creates no cycles, and replicates heartbeats', () =>
   twoClusters(async ({ world, a, b, start, eventually }) => {
     for (const client of [a, b]) await client.admin.createTopic({ name: 't' })

@@ -3,6 +3,7 @@ import { messageOf, pause, sameProperties } from '@ottla/connect/parts'
 import { type ConnectorStatus, type RunningWorker, startWorker, type WorkerOptions } from '@ottla/connect/worker'
 import type { Platform } from '@ottla/platform'
 import { mirrorConnectors } from '../connectors.ts'
+import { mirrorHeartbeatConnector } from '../heartbeat-connector.ts'
 import { settleAliases } from './flow-aliases.ts'
 import { type FlowPlan, planMirrorMaker } from './mirror-plan.ts'
 
@@ -29,7 +30,17 @@ export interface RunningMirrorMaker extends AsyncDisposable {
   stop(): Promise<void>
 }
 
+interface NodeContext {
+  readonly platform: Platform
+  readonly signal: AbortSignal
+  readonly plans: readonly FlowPlan[]
+  /** The workers that have started. */
+  readonly workers: Map<FlowPlan, RunningWorker>
+}
+
 const LOOK_MS = 1_000
+const HEARTBEATS_WAIT_MS = 10_000
+const HEARTBEATS_LOOK_MS = 100
 const ADVISE_EVERY_MS = 60_000
 
 /** Starts a node of a dedicated MirrorMaker. Nodes with the same settings share the work. */
@@ -43,9 +54,8 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
   if (!plans.some(({ isEnabled }) => isEnabled))
     platform.logger.warn({}, 'no flow is enabled, so only heartbeats are written')
   const stopping = new AbortController()
-  const outcomes = await Promise.allSettled(
-    plans.map((plan) => startFlow(plan, { ...options, platform }, stopping.signal)),
-  )
+  const node: NodeContext = { platform, signal: stopping.signal, plans, workers: new Map() }
+  const outcomes = await Promise.allSettled(plans.map((plan) => startFlow(plan, options, node)))
   const flows = outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : []))
   const stop = async () => {
     stopping.abort()
@@ -59,14 +69,10 @@ export async function startMirrorMaker(options: MirrorMakerOptions): Promise<Run
   return { flows, failed: Promise.race(flows.map(({ worker }) => worker.failed)), stop, [Symbol.asyncDispose]: stop }
 }
 
-async function startFlow(
-  plan: FlowPlan,
-  options: MirrorMakerOptions & { readonly platform: Platform },
-  signal: AbortSignal,
-): Promise<RunningFlow> {
+async function startFlow(plan: FlowPlan, options: MirrorMakerOptions, node: NodeContext): Promise<RunningFlow> {
   const { source, target, isEnabled } = plan
   const name = `${source}->${target}`
-  const platform = { ...options.platform, logger: options.platform.logger.child({ flow: name }) }
+  const platform = { ...node.platform, logger: node.platform.logger.child({ flow: name }) }
   // A worker without a REST API is identified in statuses by its client ID, so each node needs a unique one.
   const clientId = `${plan.worker['client.id'] ?? name}-${platform.random.integer(2 ** 32).toString(16)}`
   let worker: RunningWorker | undefined
@@ -84,17 +90,42 @@ async function startFlow(
     for (const connector of plan.connectors) await herder.checkConnector(connector)
     const first = plan.connectors[0]!.name!
     const stored = herder.connectorNames().includes(first) ? herder.info(first).config : undefined
-    void lead(worker, settleAliases(plan, stored, platform.logger), { platform, signal })
+    node.workers.set(plan, worker)
+    void lead(worker, settleAliases(plan, stored, platform.logger), { ...node, platform })
     return {
       source,
       target,
       isEnabled,
       worker,
-      statuses: () => herder.connectorNames().flatMap((one) => herder.status(one) ?? []),
+      statuses: () => plan.connectors.flatMap(({ name }) => herder.status(name!) ?? []),
     }
   } catch (cause) {
     await worker?.stop()
     throw new (cause instanceof ConfigError ? ConfigError : ConnectError)(`${name}: ${messageOf(cause)}`, { cause })
+  }
+}
+
+function findHeartbeatConfig({ connectors }: FlowPlan): Properties {
+  return connectors.find((config) => config['connector.class'] === mirrorHeartbeatConnector.className)!
+}
+
+/**
+ * Gives the flows into a cluster a moment to create its `heartbeats` topic. A new flow out of that cluster would otherwise
+ * find the topic only at its next refresh, and look dead until then. A heartbeat connector gets its task once the topic exists.
+ */
+async function awaitHeartbeatsTopic(
+  cluster: string,
+  { plans, workers, platform: { clock }, signal }: NodeContext,
+): Promise<void> {
+  const writers = plans.filter(
+    (plan) =>
+      plan.target === cluster && findHeartbeatConfig(plan)['emit.heartbeats.enabled']?.trim().toLowerCase() !== 'false',
+  )
+  const hasTask = (plan: FlowPlan) => workers.get(plan)?.herder.status(findHeartbeatConfig(plan).name!)?.tasks.length
+  const deadlineMs = clock.monotonicMs() + HEARTBEATS_WAIT_MS
+  while (writers.length > 0 && !writers.some(hasTask) && clock.monotonicMs() < deadlineMs) {
+    await pause(clock, HEARTBEATS_LOOK_MS, signal)
+    signal.throwIfAborted()
   }
 }
 
@@ -103,11 +134,9 @@ async function startFlow(
  * when it becomes the leader, so changed settings take effect once the old leader has restarted. The leader also
  * logs how to acknowledge the gaps at which tasks have stopped.
  */
-async function lead(
-  { herder }: RunningWorker,
-  plan: FlowPlan,
-  { platform: { clock, logger }, signal }: { platform: Platform; signal: AbortSignal },
-): Promise<void> {
+async function lead({ herder }: RunningWorker, plan: FlowPlan, node: NodeContext): Promise<void> {
+  const { signal } = node
+  const { clock, logger } = node.platform
   let isConfigured = false
   let adviseAtMs = clock.monotonicMs() + ADVISE_EVERY_MS
   const configure = async (connector: Properties) => {
@@ -126,7 +155,13 @@ async function lead(
   for (; !signal.aborted; await pause(clock, LOOK_MS, signal)) {
     try {
       const { isLeader } = herder
-      if (isLeader && !isConfigured) for (const connector of plan.connectors) await configure(connector)
+      if (isLeader && !isConfigured) {
+        if (plan.isEnabled && herder.connectorNames().length === 0) {
+          await configure(findHeartbeatConfig(plan))
+          await awaitHeartbeatsTopic(plan.source, node)
+        }
+        for (const connector of plan.connectors) await configure(connector)
+      }
       isConfigured = isLeader
       if (!isLeader || clock.monotonicMs() < adviseAtMs) continue
       adviseAtMs = clock.monotonicMs() + ADVISE_EVERY_MS
