@@ -74,8 +74,8 @@ export class MysqlConnection implements Connection {
       return connection
     } catch (error) {
       await connection.close()
-      const { message, kind, code } = error as SqlError
-      throw new SqlError(`cannot connect to MySQL at ${host}:${port}: ${message}`, { kind, code })
+      if (!(error instanceof SqlError)) throw error
+      throw error.reword(`cannot connect to MySQL at ${host}:${port}: ${error.message}`)
     }
   }
 

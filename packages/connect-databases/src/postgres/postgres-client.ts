@@ -126,12 +126,7 @@ interface DriverError {
 }
 
 export function postgresError(cause: unknown, prefix = ''): SqlError {
-  if (cause instanceof SqlError)
-    return new SqlError(prefix + cause.message, {
-      kind: cause.kind,
-      code: cause.code,
-      failureClass: cause.failureClass,
-    })
+  if (cause instanceof SqlError) return cause.reword(prefix + cause.message)
   const { severity, code, detail, hint, where } = cause as DriverError
   // Omit the detail of NOT NULL and CHECK violations. Its "Failing row contains ..." text would copy the whole row into
   // logs and statuses.

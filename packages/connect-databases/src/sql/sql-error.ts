@@ -33,6 +33,12 @@ export class SqlError extends ConnectError {
     this.code = code
     this.valueIndex = valueIndex
   }
+
+  /** Returns the same failure with another message. It keeps the classification, on which the worker's retries depend. */
+  reword(message: string): SqlError {
+    const { kind, code, failureClass } = this
+    return new SqlError(message, { kind, code, failureClass })
+  }
 }
 
 export function isTransient(error: unknown): error is SqlError {
@@ -53,7 +59,7 @@ export function explainFailure(action: string, advice?: string): (error: unknown
   return (error) => {
     if (!(error instanceof SqlError) || error.kind === 'transient') throw error
     const message = `${action}: ${error.message}${advice === undefined ? '' : `. ${advice}`}`
-    throw new SqlError(message, { kind: error.kind, code: error.code, failureClass: error.failureClass })
+    throw error.reword(message)
   }
 }
 

@@ -52,6 +52,8 @@ interface System {
 }
 
 export const PASSWORD = 'right'
+const JDBC = ['io.confluent.connect.jdbc.JdbcSourceConnector', 'io.confluent.connect.jdbc.JdbcSinkConnector']
+const POLLING = { mode: 'incrementing', 'incrementing.column.name': 'id', 'poll.interval.ms': '500' }
 const SINK = { topics: 'feed' }
 const CAPTURE = { 'retriable.restart.connector.wait.ms': '1000' }
 const SPOOL = 'com.github.jcustenborder.kafka.connect.spooldir.SpoolDir'
@@ -97,17 +99,34 @@ async function startBinlog(site: Site, name: string, start: typeof startMysql): 
   site.onStop(server.stop)
   const sql = (statements: string) => server.sql('mysql', statements)
   await sql(
-    `CREATE DATABASE shop; CREATE TABLE shop.t (id int PRIMARY KEY, note text); CREATE USER app@'127.0.0.1'; GRANT ALL ON *.* TO app@'127.0.0.1'`,
+    `CREATE DATABASE shop; CREATE TABLE shop.t (id int PRIMARY KEY, note text); CREATE DATABASE copies; CREATE TABLE copies.a LIKE shop.t;
+    CREATE USER app@'127.0.0.1'; GRANT ALL ON *.* TO app@'127.0.0.1'`,
   )
+  const port = await site.gates.add(server.port)
+  const jdbcOf = (database: string) => ({
+    'connection.url': `jdbc:mysql://127.0.0.1:${port}/${database}`,
+    'connection.user': 'app',
+    'connection.password': PASSWORD,
+  })
   const settings = {
-    ...captureOf(name, await site.gates.add(server.port)),
+    ...captureOf(name, port),
     'database.server.id': '77',
     'database.include.list': 'shop',
     'schema.history.internal.kafka.bootstrap.servers': site.bootstrap,
     'schema.history.internal.kafka.topic': `${name}-history`,
   }
   return {
-    rows: [{ settings, has: inTopic(site, `${name}.shop.t`) }],
+    rows: [
+      { settings, has: inTopic(site, `${name}.shop.t`) },
+      {
+        settings: { ...jdbcOf('shop'), ...POLLING, 'table.whitelist': 't', 'topic.prefix': `${name}-poll-` },
+        has: inTopic(site, `${name}-poll-t`),
+      },
+      {
+        settings: { ...SINK, ...jdbcOf('copies'), 'table.name.format': 'a' },
+        has: within(() => sql('SELECT * FROM copies.a')),
+      },
+    ],
     write: (id) => sql(`INSERT INTO shop.t VALUES (${id}, 'row-${id}')`),
     setPassword: (password) => sql(`ALTER USER app@'127.0.0.1' IDENTIFIED BY '${password}'`),
   }
@@ -117,8 +136,7 @@ export const SYSTEMS: Record<string, System> = {
   postgres: {
     classes: [
       'io.debezium.connector.postgresql.PostgresConnector',
-      'io.confluent.connect.jdbc.JdbcSourceConnector',
-      'io.confluent.connect.jdbc.JdbcSinkConnector',
+      ...JDBC,
       'io.debezium.connector.jdbc.JdbcSinkConnector',
     ],
     isInstalled: findPostgres() !== undefined,
@@ -131,7 +149,6 @@ export const SYSTEMS: Record<string, System> = {
       )
       const port = await site.gates.add(server.port)
       const jdbc = { 'connection.url': `jdbc:postgresql://127.0.0.1:${port}/postgres`, 'connection.password': PASSWORD }
-      const polling = { mode: 'incrementing', 'incrementing.column.name': 'id', 'poll.interval.ms': '500' }
       return {
         rows: [
           {
@@ -141,7 +158,7 @@ export const SYSTEMS: Record<string, System> = {
           {
             settings: {
               ...jdbc,
-              ...polling,
+              ...POLLING,
               'connection.user': 'app',
               'table.whitelist': 't',
               'topic.prefix': 'poll-',
@@ -169,12 +186,12 @@ export const SYSTEMS: Record<string, System> = {
     },
   },
   mysql: {
-    classes: ['io.debezium.connector.mysql.MySqlConnector'],
+    classes: ['io.debezium.connector.mysql.MySqlConnector', ...JDBC],
     isInstalled: findMysql() !== undefined,
     start: (site) => startBinlog(site, 'mysql', startMysql),
   },
   mariadb: {
-    classes: ['io.debezium.connector.mariadb.MariaDbConnector'],
+    classes: ['io.debezium.connector.mariadb.MariaDbConnector', ...JDBC],
     isInstalled: findMariadb() !== undefined,
     start: (site) => startBinlog(site, 'mariadb', startMariadb),
   },

@@ -98,7 +98,7 @@ function expectWorking(): Promise<void> {
 test('the table of outages has every built-in connector', async () => {
   const plugins = await worker.request<{ class: string }[]>('GET /connector-plugins')
   const listed = [...WITHOUT_SYSTEM, ...Object.values(SYSTEMS).flatMap(({ classes }) => classes)]
-  expect(listed.sort()).toEqual(plugins.map((plugin) => plugin.class).sort())
+  expect([...new Set(listed)].sort()).toEqual(plugins.map((plugin) => plugin.class).sort())
 })
 
 test('each connector waits and continues after an outage while it runs, one at its start, and a rejected login', {
