@@ -31,6 +31,11 @@ function toProblems(kind: WorkProblem['kind'], name: string, status: WorkStatus)
   return [{ problem: status.isRequested ? 'paused' : 'stopped', ...common, sinceMs: null, remedy: status.remedy }]
 }
 
+/** A remedy must be safe to paste into a shell, so an unusual name becomes a placeholder. */
+function toArgument(name: string, placeholder: string): string {
+  return /^[\p{L}\p{N}_.-]+$/u.test(name) ? name : placeholder
+}
+
 export function unknownProblem(name: string, error: unknown): WorkProblem {
   return { problem: 'unknown', kind: 'service', name, detail: messageOf(error), sinceMs: null, remedy: null }
 }
@@ -43,7 +48,7 @@ export function gapProblem({ service, owner, id, code, message, firstMs }: OpenG
     name: sync?.name ?? owner,
     detail: `${code}: ${message}`,
     sinceMs: firstMs || null,
-    remedy: `To accept the gap, run: ottla gaps acknowledge ${id} --service ${service}`,
+    remedy: `To accept the gap, run: ottla gaps acknowledge ${id} --service ${service} --of ${toArgument(owner, 'NAME')}`,
   }
 }
 
@@ -82,6 +87,33 @@ export function syncHealth(
   return worstStatus(statuses)
 }
 
+/** Returns the reason for each table of a sync that its source or its sink has stopped, whether or not its gap is open. */
+export async function findStoppedTables(connect: ConnectApi, sync: string): Promise<Map<string, string>> {
+  const [{ offsets }, stops] = await Promise.all([
+    connect.offsets<{ table?: string }, { state?: string; topic?: string; reason?: string }>(`sync-${sync}-source`),
+    connect.stoppedTables(`sync-${sync}-sink`),
+  ])
+  const reasons = new Map<string, string>()
+  for (const { partition, offset } of offsets) {
+    // A table that waits for a read is being repaired.
+    if (partition.table === undefined || offset === null || offset.state === 'waiting') continue
+    const reason =
+      offset.state === 'stopped' ? offset.reason : stops.find(({ subject }) => subject === offset.topic)?.message
+    if (reason !== undefined) reasons.set(partition.table, reason)
+  }
+  return reasons
+}
+
+async function findTableProblems(connect: ConnectApi, sync: string): Promise<WorkProblem[]> {
+  return [...(await findStoppedTables(connect, sync))].flatMap(([table, reason]) =>
+    toProblems('sync', sync, {
+      state: 'stopped',
+      reason: `its table ${table}: ${reason}`,
+      remedy: `Fix the cause, and run: ottla sync repair ${sync} ${toArgument(table, 'TABLE')}`,
+    }),
+  )
+}
+
 export async function findConnectorProblems(connect: ConnectApi): Promise<WorkProblem[]> {
   const listed = await connect.list(['status'], 'health')
   const syncs = new Map<string, Record<string, ConnectorStatus>>()
@@ -100,7 +132,16 @@ export async function findConnectorProblems(connect: ConnectApi): Promise<WorkPr
   const ofSyncs = [...syncs].flatMap(([name, { source, sink }]) =>
     toProblems('sync', name, syncHealth(name, source, sink)),
   )
-  return [...problems, ...ofSyncs].sort((one, other) => one.name.localeCompare(other.name))
+  const ofTables = await Promise.all(
+    [...syncs]
+      .filter(([, { source, sink }]) => source?.connector.health !== undefined && sink !== undefined)
+      .map(([name]) =>
+        findTableProblems(connect, name).catch((error: unknown) => [
+          { ...unknownProblem(name, error), kind: 'sync' as const },
+        ]),
+      ),
+  )
+  return [...problems, ...ofSyncs, ...ofTables.flat()].sort((one, other) => one.name.localeCompare(other.name))
 }
 
 export async function findQueryProblems(

@@ -1,6 +1,6 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { addressOfSink, addressOfSource, describeAddress } from '@ottla/connect-databases/sync'
-import { syncHealth } from '@ottla/operations/internal/work-problems'
+import { findStoppedTables, syncHealth } from '@ottla/operations/internal/work-problems'
 import { formatSince } from '../cluster/service-health.ts'
 import { withClient } from '../connection/cluster-access.ts'
 import { printData, printRows } from '../output/format.ts'
@@ -43,26 +43,26 @@ function summarize({ name, source, sink }: Sync) {
 export async function showStatus(name: string, options: SyncOptions): Promise<void> {
   const connectors = new SyncConnectors(options)
   const sync = await connectors.findWhole(name)
-  const [offsets, applied, gaps] = await Promise.all([
+  const [offsets, applied, gaps, stopped] = await Promise.all([
     connectors.readTables(name),
     connectors.readApplied(name),
     connectors.listGaps(name),
+    findStoppedTables(connectors.api, name),
   ])
   const ends = await withClient(options, (client) => readEnds(client, name))
   const tables = [...offsets]
     .sort(([one], [other]) => one.localeCompare(other))
     .map(([table, offset]) => {
-      const { topic = '', reason } = offset
+      const { topic = '' } = offset
       const own = gaps.filter(({ subject }) => subject === table || subject === topic || subject === `${topic}-0`)
-      const isStopped = own.some(({ code, subject }) => code === 'TABLE_STOPPED' && subject === topic)
       const lag = Math.max(0, (ends.get(topic) ?? 0) - (applied.get(topic) ?? 0))
       return {
         table,
-        state: isStopped ? 'stopped' : offset.state,
+        state: stopped.has(table) ? 'stopped' : offset.state,
         snapshot: describeSnapshot(offset),
         lag,
         gaps: own.length,
-        reason,
+        reason: stopped.get(table) ?? offset.reason,
       }
     })
   const summary = { ...summarize(sync), sourceLagMs: sync.source.status?.connector.lag_ms ?? null }
@@ -77,7 +77,8 @@ export async function showStatus(name: string, options: SyncOptions): Promise<vo
   printRows(tables, ['table', 'state', 'snapshot', 'lag', 'gaps'], 'table')
   for (const { table, state, reason } of tables) if (state === 'stopped' && reason) write(`${table}: ${reason}`)
   for (const { id, message } of gaps) write(`gap ${id}: ${message}`)
-  if (gaps.length > 0) write(`ottla sync repair ${name} TABLE copies a table again, and closes its gaps.`)
+  if (gaps.length > 0 || stopped.size > 0)
+    write(`ottla sync repair ${name} TABLE copies a table again, and closes its gaps.`)
 }
 
 function describeSnapshot({ state, rows = 0, rows_estimate: estimate = 0 }: TableOffset): string {

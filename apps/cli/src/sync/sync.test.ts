@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { runOttla } from '../testing/run-ottla.ts'
 import { eventually } from '../testing/secured-platform.ts'
 import { type SyncSite, startSyncSite } from '../testing/sync-site.ts'
 
@@ -107,6 +108,46 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     expect([rejected.err, printed, created, status, site.log()].join()).not.toMatch(
       new RegExp(`w0rd|${mariadb.password}`),
     )
+  })
+
+  test('shows a table as stopped after its gap is acknowledged, until the advised repair', async () => {
+    const { postgres, urlOf, broker, connectUrl } = site
+    for (const name of ['crm', 'crm_copy']) await postgres.sql('postgres', `CREATE DATABASE ${name}`)
+    await postgres.sql(
+      'crm',
+      'CREATE TABLE deals (id int PRIMARY KEY, total numeric(9, 2)); CREATE TABLE leads (id int PRIMARY KEY)',
+    )
+    await succeed('create', 'crm', '--from', urlOf(postgres, 'crm'), '--to', urlOf(postgres, 'crm_copy'))
+    await succeed('verify', 'crm')
+    const list = async (): Promise<{ problem: string; remedy: string }[]> =>
+      JSON.parse(
+        (await runOttla('cluster', 'health', '--services', '-b', broker, '--connect-url', connectUrl, '-o', 'json'))
+          .out,
+      )
+    const expectProblems = (...expected: string[]) =>
+      eventually(async () => expect((await list()).map(({ problem }) => problem)).toEqual(expected))
+    const followRemedies = async (kind: string) => {
+      for (const { remedy } of (await list()).filter(({ problem }) => problem === kind)) {
+        const words = remedy.split('run: ottla ')[1]!.split(' ')
+        expect(await runOttla(...words, '-b', broker, '--url', connectUrl)).toMatchObject({ code: 0 })
+      }
+    }
+
+    // The source stops one table, and the sink the other.
+    await postgres.sql('crm_copy', 'ALTER TABLE leads ADD CHECK (id > 1)')
+    await postgres.sql('crm', "INSERT INTO deals VALUES (1, 'NaN'); INSERT INTO leads VALUES (1)")
+    await expectProblems('stopped', 'stopped', 'gap', 'gap')
+    // Two syncs of one database have gaps with the same ID.
+    expect((await list()).at(-1)?.remedy).toContain('--of sync-crm-')
+    await followRemedies('gap')
+    await expectProblems('stopped', 'stopped')
+    expect((await site.sync('status', 'crm')).out).toMatch(/deals +stopped.*\n.*leads +stopped/)
+
+    await postgres.sql('crm', 'UPDATE deals SET total = 0')
+    await followRemedies('stopped')
+    await expectProblems()
+    await succeed('verify', 'crm')
+    await succeed('delete', 'crm', '--yes')
   })
 
   test('names the cause of a wrong password, a closed port or a bad name in one line', async () => {

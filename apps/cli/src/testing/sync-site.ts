@@ -38,6 +38,8 @@ export async function startSyncSite() {
     folder,
     postgres,
     mariadb,
+    broker,
+    connectUrl: `http://${connect}`,
     log: () => log,
     urlOf: (server: DatabaseServer, database: string, login = `${server.user}:${server.password}`) =>
       `${server === postgres ? 'postgresql' : 'mariadb'}://${login}@127.0.0.1:${server.port}/${database}`,

@@ -2,6 +2,8 @@ import type { SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
 import { readReplacement } from './replacement.ts'
 
+export const stopNoteOf = (topic: string) => `stopped-${topic}`
+
 /**
  * The topics that a sink skips because it could not write one of their records, so that its other tables go on. A topic
  * resumes when its source replaces the table. The state is in the connector's notes, so it outlasts the task.
@@ -17,7 +19,7 @@ export class StoppedTopics {
 
   async open(partitions: readonly TopicPartition[]): Promise<void> {
     const topics = [...new Set(partitions.map((one) => one.topic))]
-    const notes = await Promise.all(topics.map((topic) => this.#context.notes?.read(`stopped-${topic}`)))
+    const notes = await Promise.all(topics.map((topic) => this.#context.notes?.read(stopNoteOf(topic))))
     for (const [at, topic] of topics.entries()) {
       const offset = notes[at]?.offset ?? null
       if (offset === null) this.#offsets.delete(topic)
@@ -43,10 +45,10 @@ export class StoppedTopics {
     const detail = `the table of ${topic} gets no more changes, because ${problem}`
     this.#context.reportGap?.({ code: 'TABLE_STOPPED', subject: topic, at: offset, detail })
     this.#offsets.set(topic, offset)
-    await this.#context.notes?.store(`stopped-${topic}`, { offset })
+    await this.#context.notes?.store(stopNoteOf(topic), { offset })
   }
 
   async resume({ originalTopic: topic }: SinkRecord): Promise<void> {
-    if (this.#offsets.delete(topic)) await this.#context.notes?.store(`stopped-${topic}`, { offset: null })
+    if (this.#offsets.delete(topic)) await this.#context.notes?.store(stopNoteOf(topic), { offset: null })
   }
 }

@@ -22,6 +22,7 @@ const offsetsBody = z.strictObject({
 
 const statusQuery = z.object({ lag: z.boolean().optional(), health: z.boolean().optional() })
 const listQuery = statusQuery.extend({ expand: z.array(z.enum(['status', 'info'])).optional() })
+const gapsQuery = z.object({ stoppedTables: z.boolean().optional() })
 const restartQuery = z.object({ includeTasks: z.boolean(), onlyFailed: z.boolean() }).partial()
 
 const ONE = '/connectors/{name}'
@@ -72,9 +73,14 @@ export const connectorRoutes: readonly Route[] = [
     alterOffsets(request, undefined),
   ),
   route('GET /gaps', 'List all gaps', { result: results.gaps }, async ({ herder }) => ({ gaps: await herder.gaps() })),
-  route(`GET ${ONE}/gaps`, 'List gaps', { result: results.gaps }, async ({ herder, name }) => ({
-    gaps: await herder.gaps(name),
-  })),
+  route(
+    `GET ${ONE}/gaps`,
+    'List gaps',
+    { query: gapsQuery, result: results.gaps },
+    async ({ herder, name, query }) => ({
+      gaps: await (query.get('stoppedTables') === 'true' ? herder.stoppedTables(name) : herder.gaps(name)),
+    }),
+  ),
   route(`POST ${ONE}/gaps/{id}/acknowledge`, 'Acknowledge a gap', {}, ({ herder, name, id }) =>
     herder.acknowledgeGap(name, id),
   ),

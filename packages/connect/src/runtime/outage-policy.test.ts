@@ -253,3 +253,19 @@ test.for([
     await eventually(async () => expect(await values('out')).toEqual(['0', '1', '2']))
   }),
 )
+
+test('a connector does not count as working before its task has started for the first time', () =>
+  simulateConnect(async ({ start, world, eventually }) => {
+    const slow = defineSource({
+      name: 'Reader',
+      version: '1',
+      settings: {},
+      start: () => world.sleep(15_000).then(() => ({ poll: async () => [] })),
+    })
+    const { herder } = await start('a', [slow], clusterSettings('g'))
+    const health = () => herder.withHealth(herder.status('x')!).connector.health
+    const creating = herder.putConnector('x', source)
+    await eventually(() => expect(health()).toMatchObject({ state: 'waiting', reason: 'a task has not started yet' }))
+    await creating
+    await eventually(() => expect(health()).toEqual({ state: 'working' }))
+  }))

@@ -1,4 +1,5 @@
 import { freeTextGap, type Gap, type GapEntry, GapLedger, type GapListing, type GapPolicy } from '@ottla/platform/gaps'
+import { stopNoteOf } from '../changes/stopped-topics.ts'
 import { WORKER_NOTES } from '../storage/offset-store.ts'
 import type { WorkerParts } from './worker-parts.ts'
 
@@ -44,6 +45,20 @@ export class ConnectorGaps {
     return this.#ledger()
       .list()
       .map((listing) => ({ connector: this.#connector, ...(listing as GapListing & Reported) }))
+  }
+
+  /** Returns the gaps of the topics that a sink still skips. An acknowledgement closes such a gap, but resumes nothing. */
+  async listStoppedTopics(): Promise<ConnectorGap[]> {
+    const connector = this.#connector
+    const stops = this.entries.filter(({ code }) => code === 'TABLE_STOPPED')
+    const notes = await Promise.all(
+      stops.map(({ subject }) =>
+        this.#parts.offsets.get(WORKER_NOTES, { note_of: connector, name: stopNoteOf(subject) }),
+      ),
+    )
+    return stops
+      .filter((_, index) => (notes[index]?.offset ?? null) !== null)
+      .map(({ occurrences: _occurrences, acknowledged: _acknowledged, ...listing }) => ({ connector, ...listing }))
   }
 
   listStopping(task: number): ConnectorGap[] {

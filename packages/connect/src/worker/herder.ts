@@ -124,9 +124,16 @@ export class Herder {
   /** Adds `health` to the connector and to each task of a status. */
   withHealth(status: ConnectorStatus): ConnectorStatus {
     const healthOf = (job: Job) => findHealth(this.parts, job, this.supervisor.runs.get(job))
+    const own = healthOf(jobOf(status.name))
+    // As in Kafka, a status lists a task only after its first start.
+    const lacksTasks = status.tasks.length < this.parts.configs.state.taskConfigs(status.name).length
+    const health: WorkStatus =
+      own.state === 'working' && lacksTasks
+        ? { state: 'waiting', reason: 'a task has not started yet', sinceMs: null }
+        : own
     return {
       ...status,
-      connector: { ...status.connector, health: healthOf(jobOf(status.name)) },
+      connector: { ...status.connector, health },
       tasks: status.tasks.map((task) => ({ ...task, health: healthOf(jobOf(status.name, task.id)) })),
     }
   }
@@ -138,6 +145,13 @@ export class Herder {
     return (name === undefined ? this.connectorNames() : [name]).flatMap((one) =>
       new ConnectorGaps(this.parts, one).list(),
     )
+  }
+
+  /** Returns the gaps of the tables that a sink has stopped and not resumed, including the acknowledged ones. */
+  async stoppedTables(name: string): Promise<ConnectorGap[]> {
+    connectorNamed(this.parts, name)
+    await this.parts.notes.catchUp()
+    return new ConnectorGaps(this.parts, name).listStoppedTopics()
   }
 
   /** Acknowledges a gap, on any worker. A task that has stopped at it starts again, and passes it. */

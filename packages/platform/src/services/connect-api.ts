@@ -119,6 +119,12 @@ export class ConnectApi {
     return (await this.send<{ gaps: (GapListing & { connector: string })[] }>('GET', path)).gaps
   }
 
+  /** Returns the gaps of the topics that a sink still skips. A worker of 0.5.0 responds with its open gaps instead. */
+  async stoppedTables(name: string): Promise<GapListing[]> {
+    const { gaps } = await this.send<{ gaps: GapListing[] }>('GET', `${connectorPath(name)}/gaps?stoppedTables=true`)
+    return gaps.filter(({ code }) => code === 'TABLE_STOPPED')
+  }
+
   async acknowledgeGap(name: string, id: string): Promise<void> {
     await this.send('POST', `${connectorPath(name)}/gaps/${encodeURIComponent(id)}/acknowledge`)
   }
