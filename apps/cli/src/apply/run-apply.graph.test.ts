@@ -181,6 +181,22 @@ test('a value from the environment stays text in SQL, and no plan prints it', as
   expect([first, second].map(({ out, err }) => out + err).join()).not.toMatch(/Brien|Ng|T4/)
 })
 
+test('--current keeps the exact types that a source got from its defaults', async () => {
+  const sql = ["CREATE STREAM exact WITH (KAFKA_TOPIC='exact', VALUE_FORMAT='AVRO');"]
+  await apply({ defaults: 'safe-v1', topics: { exact: {} }, schemas: { 'exact-value': avro('Order', ['id']) }, sql })
+  const { out } = await runOttla('plan', '--current', '-b', kafka.bootstrapServers, '--sql-url', kafka.sql.url)
+  expect(out).toMatch(/SET 'ksql.persistence.exact.types'='true';\s+CREATE STREAM exact /)
+})
+
+test('a plan names a query that keeps its defaults, and a reader that loses its writer', async () => {
+  const streamOf = (name: string) => `CREATE STREAM ${name} (n INT) WITH (KAFKA_TOPIC='${name}', VALUE_FORMAT='JSON');`
+  const file = { prefixes: ['fed_'], topics: { fed_in: {}, fed_out: {} }, sql: ['fed_in', 'fed_out'].map(streamOf) }
+  const sql = [...file.sql, "CREATE STREAM fed_copy WITH (KAFKA_TOPIC='fed_out') AS SELECT * FROM fed_in;"]
+  await apply({ ...file, sql })
+  expect((await run('plan', { ...file, sql, defaults: 'safe-v1' })).err).toContain('so rebuild it')
+  expect((await apply(file, ...PRUNE)).err).toContain('FED_COPY, which writes the topic fed_out that sql FED_OUT still')
+})
+
 test('--current gives users with similar names different variables', async () => {
   const user = { password: '${SECRET:-s3cret}' }
   await apply({ users: { 'pay-api': user, 'pay.api': user } })

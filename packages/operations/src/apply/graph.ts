@@ -20,6 +20,20 @@ export class Graph {
     return this.#writers.filter(({ writes }) => writes!.some((link) => selects(link, { kind: 'topic', name: topic })))
   }
 
+  /** Returns the topics that lose their last known writer with these resources, and that another one still reads. */
+  findStarved(deletedIds: ReadonlySet<string>): { topic: string; writer: string; reader: string }[] {
+    const stays = (node: Node) => !deletedIds.has(idOf(node))
+    const readers = [...this.#nodes.values()].filter((node) => ['connector', 'sql'].includes(node.kind) && stays(node))
+    return [...deletedIds].flatMap((writer) =>
+      (this.#nodes.get(writer)?.writes ?? []).flatMap((topic) => {
+        if (topic.kind !== 'topic' || topic.matches !== undefined || this.writersOf(topic.name).some(stays)) return []
+        return readers
+          .filter(({ reads }) => reads?.some((link) => link.doubt === undefined && selects(link, topic)))
+          .map((reader) => ({ topic: topic.name, writer, reader: idOf(reader) }))
+      }),
+    )
+  }
+
   /** Returns the ids of the resources that one reads by name, and of the connectors that write its topics. */
   dependenciesOf(id: string): string[] {
     return (this.#nodes.get(id)?.reads ?? []).flatMap((link) => {

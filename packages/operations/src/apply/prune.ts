@@ -52,6 +52,8 @@ export function planDeletions(
     findings.warn(undefined, `--prune keeps ${ids.slice(0, NAMES_SHOWN_MAX).join(', ')}${more}, because ${reason}`)
   }
   const deletions = new Set(candidates.filter((one) => !used.has(idOf(one))))
+  for (const { topic, writer, reader } of graph.findStarved(new Set([...deletions].map(idOf))))
+    findings.warn(undefined, `--prune deletes ${writer}, which writes the topic ${topic} that ${reader} still reads`)
   return {
     deletions: [...deletions],
     kept: all.filter((one) => !deletions.has(one)).map(({ kind, name }) => ({ kind, name })),

@@ -24,13 +24,21 @@ export interface Existing {
   readonly dialect: Dialect
   readonly sources: readonly string[]
   readonly topic?: string
+  readonly hasExactTypes?: boolean | undefined
   readonly query?: Query | undefined
   /** The statement that removes it. */
   readonly removal: string
 }
 
 interface Described {
-  readonly sourceDescriptions: { name: string; type: string; topic: string; statement: string; dialect?: Dialect }[]
+  readonly sourceDescriptions: {
+    name: string
+    type: string
+    topic: string
+    statement: string
+    dialect?: Dialect
+    hasExactTypes?: boolean
+  }[]
 }
 
 export const USE_FLINK = "SET 'ksql.dialect'='flink';"
@@ -45,7 +53,7 @@ export async function readCatalog(
   const queries = queryDescriptions.filter(({ queryType }) => queryType === 'PERSISTENT')
   const sources = [...streams.sourceDescriptions, ...tables.sourceDescriptions]
     .filter(({ name }) => name !== 'KSQL_PROCESSING_LOG')
-    .map(({ name, type, topic, statement, dialect = 'ksqldb' }): Existing => {
+    .map(({ name, type, topic, hasExactTypes, statement, dialect = 'ksqldb' }): Existing => {
       const query = queries.find(({ statementText }) => statementText === statement)
       // After ALTER ... SWAP WITH, the statement still has the earlier name.
       const renamed = identify(statement, dialect)?.withName(name) ?? statement
@@ -53,6 +61,7 @@ export async function readCatalog(
         key: name,
         name,
         topic,
+        hasExactTypes,
         dialect,
         query,
         statement: renamed,

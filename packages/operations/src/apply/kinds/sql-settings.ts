@@ -82,7 +82,10 @@ export function compareSettings(
   for (const { name, value } of values) {
     const current = query.overriddenProperties[name] ?? 'its default'
     if (String(current) === value) continue
-    const advice = 'SET applies only to a new query, and ALTER QUERY can change most settings of a running one'
+    const advice =
+      name === 'ksql.defaults'
+        ? 'only a new query gets other defaults, so rebuild it, or change single settings with ALTER QUERY'
+        : 'SET applies only to a new query, and ALTER QUERY can change most settings of a running one'
     findings.warn(at, `the query ${query.id} keeps ${name} at ${current}, not ${value}; ${advice}`)
   }
 }

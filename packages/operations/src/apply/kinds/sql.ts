@@ -151,10 +151,15 @@ export const sql: Adapter<SqlState, Work> = {
 
   describe({ existing, types }, findings) {
     if (types.length > 0) findings.warn(undefined, `the SQL types are left out: ${types.join(', ')}`)
-    const scripts = existing.flatMap(({ name, statement, dialect, query }) => {
+    const scripts = existing.flatMap(({ name, statement, dialect, query, hasExactTypes }) => {
       if (statement === '')
         findings.warn(undefined, `the view ${name} is left out, because the server does not show it`)
-      const overrides = { ...(dialect === 'flink' && { 'ksql.dialect': dialect }), ...query?.overriddenProperties }
+      const overrides = {
+        ...(dialect === 'flink' && { 'ksql.dialect': dialect }),
+        // A source stores no settings, only the types that they gave it.
+        ...(hasExactTypes && query === undefined && { 'ksql.persistence.exact.types': true }),
+        ...query?.overriddenProperties,
+      }
       const settings = Object.entries(overrides).map(
         ([setting, value]) => `SET '${setting}'='${String(value).replaceAll("'", "''")}';`,
       )

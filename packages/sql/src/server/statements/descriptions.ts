@@ -65,6 +65,7 @@ export class Descriptions {
       partitions: partitions.length,
       replication: partitions[0]?.replicas.length ?? 0,
       statement,
+      ...(valueFormat.isExact && { hasExactTypes: true }),
       ...(source.declaration !== undefined && { dialect: 'flink' }),
       queryOffsetSummaries: isVisible ? await Promise.all(writers.map((query) => this.#summarizeOffsets(query))) : [],
       sourceConstraints: [...new Set(readers.filter(({ isInsert }) => !isInsert).map(({ sink }) => sink))],
