@@ -68,6 +68,8 @@ export type Step =
       readonly start?: StartPosition | undefined
       /** True if the plan assumes that a key can be in any partition of the topic. */
       readonly isScattered?: boolean | undefined
+      /** True if the query is to copy all fields of the records' values, so that a field without a column is a gap. */
+      readonly copiesAll?: true | undefined
       /** Set in every query of Flink's dialect. Unlike `start`, `startup` is not followed by a filter. */
       readonly flink?: { readonly startup?: Startup | undefined } | undefined
     }

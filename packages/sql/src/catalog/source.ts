@@ -71,6 +71,8 @@ export interface Source {
   readonly isReadOnly: boolean
   /** True if it was created with CREATE ... AS SELECT. */
   readonly isDerived: boolean
+  /** True if it has exact types, and its value columns come from the latest schema of its subject. */
+  readonly followsSchema?: true | undefined
   /** The login that created it, if the server has logins and that one has a name. */
   readonly creator?: string | undefined
   /** The statement that created it. */

@@ -33,6 +33,8 @@ export interface RecordPart {
   readonly onLoss?: OnLoss | undefined
   /** Whether the key identifies a row, so that all of its fields need columns. */
   readonly isPrimaryKey?: boolean
+  /** Whether a value in a field without a column is a loss. */
+  readonly copiesAll?: boolean
   /** The positions of the columns that the query does not read. */
   readonly unused?: readonly number[] | undefined
 }

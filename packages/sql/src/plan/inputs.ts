@@ -75,6 +75,16 @@ export function topicInput(
   }
 }
 
+/** Marks an input with exact types that a star selects, unless the user has chosen its columns. */
+export function markCopy(input: Input, alias: string, { items }: Select): Input {
+  const { step } = input
+  if (step.kind !== 'source') return input
+  const { followsSchema, isDerived, valueFormat } = step.source
+  const isStarred = items.some((item) => item.kind === 'allColumns' && (item.source ?? alias) === alias)
+  const isWhole = followsSchema || (isDerived && valueFormat.isExact && valueFormat.schemaId === undefined)
+  return isStarred && isWhole ? { ...input, step: { ...step, copiesAll: true } } : input
+}
+
 /** Plans the steps that keep the latest of an input's `rows` for each key. */
 export function storeTable(
   { step, keyEncoding: key }: Pick<Input, 'step' | 'keyEncoding'>,

@@ -5,7 +5,16 @@ import { formatName } from '../syntax/format-expression.ts'
 import type { Query, Select } from '../syntax/query.ts'
 import { type Field, isSameType } from '../types/sql-type.ts'
 import { planJoin } from './clauses/joins.ts'
-import { aliasOf, type ColumnUse, findColumnUse, type Input, planStart, readInput, topicInput } from './inputs.ts'
+import {
+  aliasOf,
+  type ColumnUse,
+  findColumnUse,
+  type Input,
+  markCopy,
+  planStart,
+  readInput,
+  topicInput,
+} from './inputs.ts'
 import type { Planning } from './planning.ts'
 import type { Relation } from './relation.ts'
 import { projectForClient, projectForRecords, type Result } from './result.ts'
@@ -72,7 +81,7 @@ function planFrom(select: Select, named: NamedQueries, planning: Planning): Rela
   const [first, ...others] = written.map((relation, index) => {
     planning.countInput()
     checkRepeated(relation, index, written, named)
-    const input = planInput(relation, named, planning)
+    const input = markCopy(planInput(relation, named, planning), aliasOf(relation, index), select)
     // CREATE OR REPLACE may change which columns a query uses, so a stored table keeps all of them. A join keeps only the used ones.
     const isUsed: ColumnUse = input.type === 'TABLE' && written.length === 1 ? () => true : usedColumns
     return readInput(input, aliasOf(relation, index), isUsed, planning)

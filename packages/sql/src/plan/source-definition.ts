@@ -114,6 +114,7 @@ export function defineSource(
   const isTextKey =
     columns.some((column) => column.isAlsoInValue && column.type.kind !== 'STRING') &&
     findFormatProperty('key', properties) === undefined
+  const { isExact, schemaId } = parts.value.format
   return {
     name,
     type,
@@ -132,6 +133,7 @@ export function defineSource(
     timestamp: readTimestampColumn(properties, columns),
     isReadOnly,
     isDerived: false,
+    ...(isExact && schemaId === undefined && parts.value.inferred.length > 0 && { followsSchema: true }),
     statement: text,
   }
 }

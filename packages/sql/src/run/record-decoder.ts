@@ -30,6 +30,7 @@ export function createTopicSerdes(
   registry: RunEnvironment['registry'],
   unusedValues?: readonly number[],
   onGap?: RunEnvironment['onGap'],
+  copiesAll = false,
 ): { key: Serde<RecordKey>; value: Serde<Row> } {
   const reported = new Set<string>()
   const report = (loss: Gap) => {
@@ -43,7 +44,12 @@ export function createTopicSerdes(
   const key = { ...recordPartOf(source, 'key'), onLoss, isPrimaryKey: source.type === 'TABLE' }
   return {
     key: markKeyErrors(withWindow(createRowSerde(key, source.topic, registry), source.window)),
-    value: createRowSerde({ ...recordPartOf(source, 'value'), onLoss }, source.topic, registry, unusedValues),
+    value: createRowSerde(
+      { ...recordPartOf(source, 'value'), onLoss, copiesAll },
+      source.topic,
+      registry,
+      unusedValues,
+    ),
   }
 }
 

@@ -1,4 +1,5 @@
 // @module-tag slow
+import { JsonRecords } from '@ottla/serdes/schemas'
 import { expect, test } from 'vitest'
 import { SimulatedService } from '../testing/simulated-service.ts'
 
@@ -96,3 +97,64 @@ test('a headless server takes the defaults only from its file', () =>
     await sql.execute("CREATE STREAM r (n INT) WITH (KAFKA_TOPIC='R', VALUE_FORMAT='JSON');")
     expect(await read(sql, 'SELECT n FROM r;')).toEqual(['7'])
   }))
+
+const record = (name: string, fields: object[]) => ({ type: 'record', name, fields })
+const avroOf = (names: string[]) =>
+  record(
+    'Order',
+    names.map((name) => ({ name, type: 'int', default: 0 })),
+  )
+const SCHEMAS = {
+  AVRO: (names: string[]) => JSON.stringify(avroOf(names)),
+  PROTOBUF: (names: string[]) =>
+    `syntax = "proto3"; message Order { ${names.map((name, index) => `int32 ${name} = ${index + 1};`).join(' ')} }`,
+  JSON: (names: string[]) => {
+    const properties = Object.fromEntries(names.map((name) => [name, { type: 'integer' }]))
+    return JSON.stringify({ type: 'object', additionalProperties: false, properties })
+  },
+}
+
+async function send(sql: SimulatedService, schemaType: keyof typeof SCHEMAS, schema: string, value: object) {
+  const { id } = await sql.registry.register('s-value', { schema, schemaType })
+  const write = await new JsonRecords(sql.registry).writer({ id, schema, schemaType })
+  await sql.client.produce('s', [{ value: write(JSON.stringify(value)) }])
+  await sql.world.sleep(10_000)
+}
+
+test.each(['AVRO', 'PROTOBUF', 'JSON'] as const)('SELECT * waits at a new %s field until it has the column', (type) =>
+  SimulatedService.run(async (sql) => {
+    const source = `WITH (KAFKA_TOPIC='s', VALUE_FORMAT='${type === 'JSON' ? 'JSON_SR' : type}');`
+    const chain = [`o ${source}`, 'r AS SELECT * FROM o;', 'r2 AS SELECT * FROM r;']
+    await send(sql, type, SCHEMAS[type](['id']), { id: 1 })
+    await sql.execute(`${chain.map((one) => `CREATE STREAM ${one}`).join('')}
+      CREATE STREAM named AS SELECT id FROM o;
+      CREATE STREAM listed (id BIGINT) ${source} CREATE STREAM part AS SELECT * FROM listed;`)
+    await sql.world.sleep(10_000)
+    await send(sql, type, SCHEMAS[type](['id', 'tip']), { id: 2, tip: 5 })
+    expect(await read(sql, 'SELECT id FROM r;')).toEqual(['1'])
+    for (const name of ['named', 'part']) expect(await read(sql, `SELECT id FROM ${name};`)).toEqual(['1', '2'])
+    // A generated JSON Schema is open, so the strict policy allows it no new property.
+    const headers = { 'content-type': 'application/json' }
+    if (type === 'JSON') await sql.registry.sendRaw('PUT', '/config', '{"compatibilityPolicy":"LENIENT"}', headers)
+    for (const one of chain) {
+      await sql.execute(`CREATE OR REPLACE STREAM ${one}`)
+      await sql.world.sleep(30_000)
+    }
+    expect(await read(sql, 'SELECT tip FROM r2 WHERE id = 2;')).toEqual(['5'])
+  }, SAFE),
+)
+
+test('SELECT * stops at a new field inside a struct, even with a topic for dead letters', () =>
+  SimulatedService.run(async (sql) => {
+    const schemaOf = (...names: string[]) => JSON.stringify(record('Event', [{ name: 'body', type: avroOf(names) }]))
+    await send(sql, 'AVRO', schemaOf('id'), { body: { id: 1 } })
+    await sql.client.admin.createTopic({ name: 'dead', partitions: 1 })
+    await sql.execute(
+      `SET 'errors.dead.letter.queue.topic.name'='dead';
+      CREATE STREAM o WITH (KAFKA_TOPIC='s', VALUE_FORMAT='AVRO'); CREATE STREAM r AS SELECT * FROM o;`,
+    )
+    await send(sql, 'AVRO', schemaOf('id', 'tip'), { body: { id: 2, tip: 5 } })
+    expect((await sql.describeLastQuery()).queryErrors[0]?.errorMessage).toMatch(/FIELD_DROPPED.*BODY\.tip/)
+    await sql.execute("CREATE STREAM dead (v BYTES) WITH (KAFKA_TOPIC='dead', VALUE_FORMAT='KAFKA');")
+    expect(await read(sql, 'SELECT v FROM dead;')).toEqual([])
+  }, SAFE))

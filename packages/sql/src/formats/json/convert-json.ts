@@ -69,7 +69,8 @@ export function convertJson(json: Json, type: SqlType, options: Options = {}, pa
 
 /** A field takes the property with exactly its name, or else a property whose name in upper case is the field's. */
 function convertFields(object: JsonObject, fields: readonly Field[], options: Options, path: string): Value[] {
-  const others = options.reportsOthers ? findOthers(object, fields) : null
+  const holdsOthers = ({ type }: Field) => options.keepsJson && jsonRoleOf(type) === 'others'
+  const others = options.reportsOthers && !fields.some(holdsOthers) ? findOthers(object, fields) : null
   if (isJsonObject(others)) for (const name of others.keys()) reportOther(options, path, name)
   let byUpperCase: Map<string, Json> | undefined
   return fields.map(({ name, type }) => {
@@ -106,14 +107,9 @@ export function pathIn(path: string, name: string): string {
   return path === '' ? name : `${path}.${name}`
 }
 
-export function reportOther({ onLoss }: Listeners, path: string, name: string): void {
+export function reportOther({ onLoss }: Listeners, path: string, name: string, remedy = SET_EXACT_TYPES): void {
   onLoss?.(
-    lossIn(
-      pathIn(path, shorten(name, 100)),
-      'FIELD_DROPPED',
-      'a value was dropped, because it has no column',
-      SET_EXACT_TYPES,
-    ),
+    lossIn(pathIn(path, shorten(name, 100)), 'FIELD_DROPPED', 'a value was dropped, because it has no column', remedy),
   )
 }
 

@@ -22,8 +22,8 @@ import { formatType, type SqlType } from '../../types/sql-type.ts'
 import type { MapValue, Row, Value } from '../../types/value.ts'
 import { ColumnError, mismatchError } from '../column-error.ts'
 import { isUnwrapped } from '../formats.ts'
-import { pathIn } from '../json/convert-json.ts'
-import { type Report, reporterOf } from '../losses.ts'
+import { pathIn, reportOther } from '../json/convert-json.ts'
+import { ADD_COLUMN, type Report, reporterOf } from '../losses.ts'
 import type { RecordPart } from '../record-part.ts'
 import { checkTime, fitDecimal, parseNumber, parseScalar } from '../scalar-text.ts'
 import { findWrappedSchema, isUnsigned, toScalarType, typeOfPart } from './connect-types.ts'
@@ -37,6 +37,7 @@ type Struct = Readonly<Record<string, ConnectValue>>
 /** The column or field that is being read, and the listener for its losses. */
 interface Place {
   readonly path: string
+  readonly copiesAll?: boolean | undefined
   readonly onLoss?: OnLoss | undefined
   readonly unused?: readonly number[] | undefined
 }
@@ -60,7 +61,11 @@ export function createRowReader(
     typeOfPart(part),
     schema,
     isUnwrapped(part)
-      ? { path: part.columns[0]!.name, onLoss: part.unused?.length ? undefined : part.onLoss }
+      ? {
+          path: part.columns[0]!.name,
+          copiesAll: part.copiesAll,
+          onLoss: part.unused?.length ? undefined : part.onLoss,
+        }
       : { ...part, path: '' },
     versions,
   )
@@ -139,19 +144,25 @@ function createContainerReader(
     const read = wrapped && createReader(type, wrapped, place)
     return read && ((value) => read((value as Struct).value))
   }
+  const unread = new Set(place.copiesAll ? schema.fields : [])
   const readers = type.fields.map((column, index): Read => {
     const [field, ...others] = traceField([schema, ...versions], column)
+    if (field !== undefined) unread.delete(field)
     const known = field ?? others.find((other) => other !== undefined && defaultOf(other) !== undefined)
     if (known === undefined) return () => null
     const read = createReader(
       column.type,
       known.schema,
-      { path: pathIn(place.path, column.name), onLoss: place.unused?.includes(index) ? undefined : place.onLoss },
+      {
+        path: pathIn(place.path, column.name),
+        copiesAll: place.copiesAll,
+        onLoss: place.unused?.includes(index) ? undefined : place.onLoss,
+      },
       others.map((other) => other?.schema),
     )
     return field === undefined ? () => read(defaultOf(known)) : (value) => read(getOwn(value as Struct, field.name))
   })
-  return (value) =>
+  const readStruct: Read = (value) =>
     readers.map((read, index) => {
       try {
         return read(value)
@@ -159,6 +170,12 @@ function createContainerReader(
         throw ColumnError.within(error, { field: type.fields[index]!.name })
       }
     })
+  if (unread.size === 0) return readStruct
+  return (value) => {
+    for (const { name } of unread)
+      if ((getOwn(value as Struct, name) ?? null) !== null) reportOther(place, place.path, name, ADD_COLUMN)
+    return readStruct(value)
+  }
 }
 
 /** As in ksqlDB, integers widen, times and integers convert to each other, and a STRING takes numbers and booleans. */

@@ -1,5 +1,5 @@
 /** Reads and writes the JSON_SR records whose columns follow `findJsonStructure`. Nothing gets a default. */
-import type { ConnectSchema } from '@ottla/connect-data'
+import type { ConnectSchema, OnLoss } from '@ottla/connect-data'
 import {
   formatJsonDouble,
   InvalidJsonError,
@@ -18,6 +18,7 @@ import { ColumnError } from '../column-error.ts'
 import { isUnwrapped } from '../formats.ts'
 import { convertJson } from '../json/convert-json.ts'
 import { parseRecord } from '../json/json-codec.ts'
+import { ADD_COLUMN } from '../losses.ts'
 import type { RecordPart } from '../record-part.ts'
 import { typeOfPart } from './connect-types.ts'
 import { findField } from './field-matching.ts'
@@ -30,7 +31,10 @@ const NO_OTHERS: JsonObject = new Map()
 export function createJsonRowReader(part: RecordPart): (payload: Buffer) => Value[] | null {
   const type = typeOfPart(part)
   const isBare = isUnwrapped(part)
-  const options = { onLoss: part.format.isExact ? rejectChange : part.onLoss, keepsJson: true }
+  const onExactLoss: OnLoss = (loss) =>
+    loss.code === 'FIELD_DROPPED' ? part.onLoss?.({ ...loss, remedy: ADD_COLUMN }) : rejectChange()
+  const onLoss = part.format.isExact ? onExactLoss : part.onLoss
+  const options = { onLoss, keepsJson: true, reportsOthers: part.copiesAll === true }
   return (payload) => {
     try {
       const value = convertJson(parseRecord(payload), type, options, isBare ? part.columns[0]!.name : '')

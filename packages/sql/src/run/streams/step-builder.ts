@@ -155,7 +155,9 @@ export class StepBuilder {
         ))
     const reset = chooseReset(this.#steps.filter((step) => readsTopic(step, source.topic)))
     const unused = this.#environment.reportsRows ? [] : findUnusedValues(this.#steps, source)
-    const { key, value } = createTopicSerdes(source, this.#environment.registry, unused, this.#environment.onGap)
+    const copiesAll = this.#steps.some((step) => readsTopic(step, source.topic) && step.copiesAll)
+    const { registry, onGap } = this.#environment
+    const { key, value } = createTopicSerdes(source, registry, unused, onGap, copiesAll)
     if (this.#target !== undefined && value instanceof JsonCodec)
       Object.assign(value, { transcode: compileTranscoder(this.#steps[0]!, this.#target, value, this.#environment) })
     const stream = this.streams.stream<RecordKey, Row>(source.topic, {

@@ -4,6 +4,7 @@ import type { Logger } from '@ottla/platform'
 import { type Gap, type GapListing, type GapPolicy, gapKinds } from '@ottla/platform/gaps'
 import { StreamsError } from '@ottla/streams'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
+import { listSteps, type QueryPlan } from '../../catalog/query-plan.ts'
 import type { CommandStore } from '../commands/command-state.ts'
 import { type GapEvent, toGapCommand } from '../commands/gap-commands.ts'
 
@@ -18,6 +19,17 @@ const VALUE_CODES = new Set(['VALUE_OUT_OF_RANGE', 'PRECISION_LOST', 'VALUE_REPL
 /** Returns whether an error, or one of its causes, is the stop at a gap. */
 export function isStopAtGap(error: unknown): boolean {
   return error instanceof Error && ((error instanceof StreamsError && error.kind === 'gap') || isStopAtGap(error.cause))
+}
+
+/** Returns whether a gap is about a dropped field for which a replacement has given the query a column. */
+export function hasGainedColumn(plan: QueryPlan, { code, subject }: Pick<Gap, 'code' | 'subject'>): boolean {
+  if (code !== 'FIELD_DROPPED') return false
+  return listSteps(plan.step).some((step) => {
+    if (step.kind !== 'source' || !step.copiesAll || !subject.startsWith(`${step.source.name}.`)) return false
+    const field = subject.slice(step.source.name.length + 1)
+    const isNamed = (name: string) => name === field || name === field.toUpperCase()
+    return step.source.columns.some(({ name, role }) => role === 'value' && isNamed(name))
+  })
 }
 
 interface QueryGapsParts {

@@ -14,7 +14,7 @@ import type { ServiceContext } from '../service-context.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
 import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
 import { NO_CHAIN, type QueryChain } from './query-chain.ts'
-import { isStopAtGap, REBUILD, REPARTITION } from './query-gaps.ts'
+import { hasGainedColumn, isStopAtGap, REBUILD, REPARTITION } from './query-gaps.ts'
 
 /** A query that has run this long without a failure restarts after the shortest delay again. */
 const STABLE_AFTER_MS = 300_000
@@ -58,6 +58,7 @@ export class QueryRunner {
   readonly log: QueryLog
   readonly chain: QueryChain
   readonly #context: ServiceContext
+  readonly #metSubjects = new Set<string>()
   readonly #stopping = new AbortController()
   readonly #errors: QueryFailure[] = []
   readonly #ended: Promise<void>
@@ -194,7 +195,10 @@ export class QueryRunner {
 
   /** A gap that any server has met stops the query on all of them. */
   get #stoppingGaps(): GapListing[] {
-    const certain = this.#context.gaps.list(this.#query.id).filter(({ isCertain }) => isCertain)
+    const { id, plan } = this.#query
+    // A query that has met a gap with its current plan would only meet it again.
+    const isFixed = (gap: GapListing) => !this.#metSubjects.has(gap.subject) && hasGainedColumn(plan, gap)
+    const certain = this.#context.gaps.list(id).filter((gap) => gap.isCertain && !isFixed(gap))
     return certain.length > 0 && this.#policy === 'stop' ? certain : []
   }
 
@@ -267,7 +271,10 @@ export class QueryRunner {
     if (origin !== undefined) await completeMovedQuery(client, applicationIdOf(settings, this.#query.id), origin)
     if (origin?.clusterId === client.metadata.clusterId) this.#inputIds ??= origin?.inputIds
     this.#inputIds ??= await readTopicIds(client, inputTopicsOf(this.#query))
-    const onGap = (gap: Gap) => gaps.report(this.#query.id, gap, this.#policy)
+    const onGap = (gap: Gap) => {
+      if (hasGainedColumn(this.#query.plan, gap)) this.#metSubjects.add(gap.subject)
+      return gaps.report(this.#query.id, gap, this.#policy)
+    }
     for (const gap of await gaps.findRecreated(this.#query.id, this.#inputIds)) {
       logger.error(
         { queryId: this.#query.id, code: gap.code, gap: gap.detail },
