@@ -318,7 +318,8 @@ export class JsonValueReader {
     const field = [...this.#path.slice(0, this.#depth), shorten(name, 100)].join('.')
     // Only a JSON Schema, which is read with `oneOf`, can allow such a property.
     const remedy =
-      this.#oneOf && "Add it to the schema or set the converter's exact.values=true, and send the records again"
+      this.#oneOf &&
+      "Add it to the schema, and send the records again. Unless Connect or SQL has registered the schema, the converter's exact.values=true keeps it too"
     return lossIn(field, 'FIELD_DROPPED', 'a value was dropped, because the schema does not list it', remedy)
   }
 }
