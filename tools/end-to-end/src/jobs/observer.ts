@@ -147,7 +147,8 @@ export class Observer {
   }
 
   async #read(reader: Reader): Promise<void> {
-    const isExcused = () => !this.#seen.has(reader) || reader.needs.some((part) => this.#disturbed.has(part))
+    // The result exists from its first row on. DuckDB, for one, can fail while a table gets its first snapshot.
+    const isExcused = () => !this.#seen.get(reader)?.size || reader.needs.some((part) => this.#disturbed.has(part))
     const [startMs, wasExcused] = [performance.now(), isExcused()]
     const result = await reader.read().catch((error: Error) => error)
     if (!(result instanceof Error)) await this.#checkSeenRows(reader, new Set(result.map(([key]) => key)))

@@ -14,7 +14,11 @@ import { createTopicReader } from '../site/topic-reader.ts'
 export const NODES = NODE_IDS.map((id) => `node-${id}`)
 
 /** Segments and snapshots reach the store within a cell. */
-const QUICK_TIERING = { 'remote.log.manager.task.interval.ms': '2000', 'remote.log.snapshot.interval.ms': '5000' }
+const QUICK_TIERING = {
+  'remote.log.manager.task.interval.ms': '2000',
+  'remote.log.snapshot.interval.ms': '5000',
+  'rlmm.config.remote.log.metadata.topic.num.partitions': '3',
+}
 
 export type RunningCluster = Awaited<ReturnType<typeof startCluster>>
 

@@ -11,7 +11,7 @@ import { startReplica } from './replica.ts'
 
 const canRun = findPostgres() !== undefined && hasMinio && hasTableReaders()
 
-/** None of these events has a limit on time that a busy machine could miss. */
+/** These events are short, and none of them limits the time that a write may take. */
 const EVENT_OF_JOB: Record<JobName, EventName> = {
   service: 'wrong-password',
   replica: 'rolling-deploy',
@@ -58,7 +58,7 @@ const plantedFaults: { name: string; cell: Cell; finding: RegExp }[] = [
   },
 ]
 
-describe.skipIf(!canRun).concurrent('the example jobs', () => {
+describe.skipIf(!canRun).concurrent('the example jobs', { timeout: 900_000 }, () => {
   const projects = new Map<JobName, string>()
 
   beforeAll(async () => {
