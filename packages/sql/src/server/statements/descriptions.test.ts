@@ -113,6 +113,7 @@ test('descriptions and metrics show the progress of a query', () => {
         'persistent_queries RUNNING': 0,
         'persistent_queries PAUSED': 1,
         'persistent_queries ERROR': 0,
+        [`ottla_work_status query ${ID} paused`]: 1,
         [`query_lag ${ID}`]: 1,
         [`query_records_per_second ${ID}`]: expect.closeTo(0.5, 0),
         [`query_restarts_total ${ID}`]: 0,
