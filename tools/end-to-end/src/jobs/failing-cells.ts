@@ -12,12 +12,6 @@ export interface FailingCell {
 export const failingCells: readonly FailingCell[] = [
   {
     job: 'replica',
-    events: ['set-up'],
-    symptom: /the address is not of the form/,
-    cause: '`sync create` rejects a URL with a user and a parameter, such as the ?sslmode=require of hosted services.',
-  },
-  {
-    job: 'replica',
     events: ['new-secret'],
     symptom: /the sync shop exists/,
     cause: '`ottla sync` has no command that changes a password.',
