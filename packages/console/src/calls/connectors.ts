@@ -9,8 +9,6 @@ import { clusterPermissions } from './cluster-permissions.ts'
 import { type Definition, listProblems, toFormFields, type Validation } from './connector-form.ts'
 import { type ConnectorSettings, parseSettings, withoutSecrets, withSecretsOf } from './connector-settings.ts'
 
-export type { ConnectState } from '@ottla/platform/internal/connect-api'
-
 /**
  * Returns a client that calls Connect on the user's behalf. A connector runs with its worker's permissions, and
  * Connect often has no authentication, so the user needs the corresponding config permission on the cluster.
