@@ -41,7 +41,7 @@ const ofZod = (zod: typeof z, hasCoupon: boolean) =>
     ...(hasCoupon && { coupon: zod.string().optional() }),
   })
 const ofValibot = (hasCoupon: boolean) =>
-  v.object({
+  v.object<v.ObjectEntries>({
     code: v.pipe(v.string(), v.regex(/^[a-z]+$/i)),
     total: v.pipe(v.number(), v.check(isPositive), v.transform(toCents)),
     placedAt: v.date(),
