@@ -16,6 +16,12 @@ export interface PublishedTable {
 }
 
 const memory = (measure: string) => ({ MB: own(measure), 'MB, peer': peer(measure) })
+const SAFE = ['--peer', 'safe-v1']
+const safeCost = (rate: string, cpu: string) => ({
+  'Records/s': peer(rate),
+  'Times the time': ratio(rate),
+  'Times the CPU time': ratio(cpu),
+})
 const jit = { 'JIT %, peer': peer('compilerPercent') }
 
 /** The tables of the performance page, by the name that their marker and `pnpm bench publish` use. */
@@ -115,6 +121,19 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
       ...memory('peakMb'),
     },
     labels: { 'grouped count': 'Count by key', 'repartitioned count': 'Count by another column' },
+  },
+  'safe-connect': {
+    args: ['connect', ...SAFE, '--only', 'files', '--lines', '1000000'],
+    columns: safeCost('linesPerSecond', 'cpuMicros'),
+  },
+  'safe-streams': {
+    args: ['streams', ...SAFE, '--warm-up-records', '100000', '--records', '300000', '--only', 'windowed'],
+    columns: safeCost('recordsPerSecond', 'cpuPerMillion'),
+  },
+  'safe-sql': {
+    args: ['sql', ...SAFE, '--no-hand-written', '--records', '200000', '--only', 'grouped count'],
+    columns: safeCost('perSecond', 'perCpuSecond'),
+    labels: { 'grouped count': 'Count by key' },
   },
   threads: {
     args: ['threads', '--folder', '/dev/shm'],
