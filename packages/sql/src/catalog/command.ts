@@ -54,6 +54,7 @@ export const SLICES_VERSION = 8
 /** Likewise for a query with one of these settings, which older servers would run without their guarantees. */
 export const NEWEST_VERSION = 9
 export const DEFAULTS_SETTING = 'ksql.defaults'
+export const TIME_HEADER_SETTING = 'ksql.streams.event.time.header'
 export const FAIL_ON_ROW_SETTING = 'ksql.fail.on.processing.error'
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
@@ -75,7 +76,8 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   const query = 'query' in change ? change.query : undefined
-  if (query && [DEFAULTS_SETTING, FAIL_ON_ROW_SETTING].some((name) => name in query.settings)) return NEWEST_VERSION
+  if (query && [DEFAULTS_SETTING, FAIL_ON_ROW_SETTING, TIME_HEADER_SETTING].some((name) => name in query.settings))
+    return NEWEST_VERSION
   if (query && listSteps(query.plan.step).some((step) => step.kind === 'aggregate' && step.isSliced))
     return SLICES_VERSION
   if (usesFlinkDialect(change)) return FLINK_VERSION

@@ -2,6 +2,7 @@ import type { Serde } from '@ottla/client'
 import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '@ottla/streams'
+import { takeEventTime } from '@ottla/streams/internal/time-header'
 import { recordPartOf, type Source } from '../catalog/source.ts'
 import { allFieldsOf } from '../catalog/source-row.ts'
 import { createRowSerde } from '../formats/row-serde.ts'
@@ -87,10 +88,10 @@ export function createRecordDecoder(
     { topic: source.topic, part: 'value' },
   ] as const
   const finish = (record: RawRecord, key: RecordKey, value: Row) => {
-    const timestamp = readTimestamp?.(key, value, record.timestamp) ?? record.timestamp
-    return timestamp < 0
-      ? undefined
-      : readRow({ key, value, timestamp, headers: record.headers }, { recordMetadata: record })
+    const headers = [...record.headers]
+    const recordTime = takeEventTime(headers) ?? record.timestamp
+    const timestamp = readTimestamp?.(key, value, recordTime) ?? recordTime
+    return timestamp < 0 ? undefined : readRow({ key, value, timestamp, headers }, { recordMetadata: record })
   }
   const withValue = (record: RawRecord, value: Row | null) => {
     if (value === null) return undefined

@@ -8,6 +8,14 @@ import type { RunEnvironment } from './environment.ts'
 import { keyColumnsOf, type RecordKey } from './record-key.ts'
 import { createRowReader } from './source-rows.ts'
 
+/** The offset of the easternmost time zone. */
+export const ZONE_OFFSET_MS_MAX = 14 * 3_600_000
+
+/** Returns the Kafka timestamp from which a topic has the records of a ROWTIME. A result can be written before its time. */
+export function toSearchTime(timeMs: number, { topic }: Source, { isWrittenTopic }: RunEnvironment): number {
+  return isWrittenTopic?.(topic) ? Math.max(0, timeMs - ZONE_OFFSET_MS_MAX - 3_600_000) : timeMs
+}
+
 /** Returns the time of a record. A negative time means that the record must be skipped. */
 export type TimestampReader = (key: RecordKey, value: Row | null, recordTimestamp: number) => number
 

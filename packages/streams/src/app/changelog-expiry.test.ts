@@ -211,3 +211,42 @@ test('a purge keeps the windows that a processor writes days ahead of its record
     await scene.world.sleep(3000)
     expect(await scene.read('app-due-changelog')).toEqual(['72', '73', '74'])
   }))
+
+test('a changelog keeps an open window that is days ahead of its Kafka timestamps', () =>
+  Scene.run(async (scene) => {
+    const topology = build((stream) =>
+      stream
+        .groupByKey()
+        .windowedBy(TimeWindows.ofSizeWithNoGrace(4 * HOUR))
+        .reduce((a, b) => a + b, { store: 'w' })
+        .toStream()
+        .selectKey(() => 'k')
+        .to('out', text),
+    )
+    const aheadMs = START + 8 * 24 * HOUR
+    const options = {
+      eventTimeHeader: 'all',
+      repartitionPurgeIntervalMs: 1000,
+      defaultTimestampExtractor: () => aheadMs,
+    } as const
+    for (const [machine, key, value] of [
+      ['one', 'k', 'a'],
+      ['two', 'other', 'x'],
+      ['three', 'k', 'b'],
+    ] as const) {
+      const app = await scene.start(machine, topology, options)
+      await scene.client.produce('in', [{ key, value }])
+      await scene.world.sleep(4000)
+      await app.close()
+      // Stands for a record that the application writes three days later.
+      const changes = [{ name: 'message.timestamp.after.max.ms', operation: 'set', value: String(100 * HOUR) }] as const
+      succeeded(
+        await scene.client.admin.configs.alter([{ resource: { type: 'topic', name: 'app-w-changelog' }, changes }]),
+      )
+      await scene.client.produce('app-w-changelog', [{ key: Buffer.alloc(13), value: null, timestampMs: aheadMs }])
+    }
+    const values = []
+    for await (const { value } of scene.client.read({ topic: 'out', partition: 0, from: 'earliest', until: 'end' }))
+      values.push(String(Buffer.from(value!)))
+    expect(values).toEqual(['a', 'x', 'ab'])
+  }))

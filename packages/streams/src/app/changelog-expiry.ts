@@ -2,9 +2,11 @@
  * Expires the changelogs of window and session stores by event time. A broker compares timestamps with its own clock, so
  * its retention would delete the open windows of old data, and those of an application that has been idle or stopped.
  */
+
 import { type Client, isRetriableError, succeeded, type TopicPartition } from '@ottla/client'
 import { noteSituation } from '@ottla/platform'
 import type { Task } from '../runtime/task.ts'
+import { LEAD_KEY } from '../runtime/time-header.ts'
 import { toRowKey } from '../state/rows/rows.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { Instance } from './instance.ts'
@@ -44,10 +46,14 @@ export async function disableRetention(instance: Instance, plan: TaskPlan): Prom
 }
 
 /** Returns the expired part of each changelog of a task that has just committed. */
-export function findExpired(instance: Instance, plan: TaskPlan, { stores, time }: Task): ExpiredRange[] {
+export function findExpired(
+  instance: Instance,
+  plan: TaskPlan,
+  { stores, time, processorMetadata }: Task,
+): ExpiredRange[] {
   return listExpiring(instance, plan).flatMap(({ store, topic, builder, keptMs }) => {
     const { latestTime = time.limit } = stores.get(store) as { readonly latestTime?: number }
-    const at = Math.floor(Math.min(latestTime, time.limit) - keptMs)
+    const at = Math.floor(Math.min(latestTime, time.limit) - keptMs - (processorMetadata.get(LEAD_KEY) ?? 0))
     noteSituation(
       'open-state-is-older-than-retention',
       latestTime >= 0 && latestTime + keptMs < instance.client.clock.now(),

@@ -68,6 +68,16 @@ export const settingTable = {
     { min: 0 },
     'Skips input records whose timestamp is further ahead of the wall clock, and keeps stream time from passing the wall clock. By default there is no limit.',
   ),
+  'max.stream.time.ahead.ms': whole(
+    0,
+    { min: 0 },
+    'With `max.timestamp.ahead.ms`, how far stream time may pass the wall clock. Raise it if timestamps are local times.',
+  ),
+  'event.time.header': choice(
+    ['none', 'internal', 'all'],
+    'none',
+    'The topics whose records get the time of writing as their timestamp, and their event time in the header `ottla.time`. Retention then keeps the results of old events.',
+  ),
   'late.records.topic.name': optionalText(
     'The topic that receives the records that were late or too far ahead. Same as `lateRecordTopic`.',
   ),
@@ -174,6 +184,7 @@ export const streamsDefaults: DefaultsTables = {
       risk: 'A crash counts records twice, and aborted records are read.',
     },
     'task.on.gap': { value: 'stop', risk: 'A task goes on after it has missed records or lost state.' },
+    'event.time.header': { value: 'all', risk: 'Retention deletes the results of old events early.' },
     'task.time.alignment': { value: true, risk: 'Windows skip the records of a slow partition as late.' },
   },
 }

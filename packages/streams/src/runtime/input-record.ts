@@ -1,6 +1,7 @@
 import type { Serde, TopicPartition } from '@ottla/client'
 import type { RecordCursor, RecordHeader } from '@ottla/protocol/record'
 import type { RecordToProcess } from './task-host.ts'
+import { takeEventTime } from './time-header.ts'
 
 /** A serde that can read a key or a value inside its record batch, which saves creating a view of each. */
 export interface InPlaceSerde<T> extends Serde<T> {
@@ -35,9 +36,9 @@ export class InputRecord implements RecordToProcess {
     this.origin = origin
     this.cursor = cursor
     this.offset = cursor.offset
-    this.timestamp = cursor.timestamp
     // Each record has its own array, because processors may change it.
     this.headers = cursor.headers as RecordHeader[]
+    this.timestamp = takeEventTime(this.headers) ?? cursor.timestamp
     this.keyPosition = cursor.keyPosition
     this.keySize = cursor.keySize
     this.valuePosition = cursor.valuePosition

@@ -6,6 +6,7 @@ import { handlesRejections } from './settings.ts'
 import type { Source } from './source.ts'
 import type { Step } from './step.ts'
 import type { Task } from './task.ts'
+import { takeEventTime } from './time-header.ts'
 
 /** The progress of an input partition, which a shortcut advances. */
 export interface InputProgress {
@@ -63,6 +64,12 @@ export class Shortcut {
     let newestMs = -1
     this.hasStopped = false
     for (; count < countMax && records.moveNext(); count++) {
+      let headers = NO_HEADERS
+      if (records.headerCount > 0) {
+        headers = withoutFallbackMark(records.headers as RecordHeader[])
+        // The transcoder reads the time from the cursor.
+        records.timestamp = takeEventTime(headers) ?? records.timestamp
+      }
       const { timestamp } = records
       const result = source.accepts(timestamp) ? this.#transcode(records) : undefined
       if (result === undefined) {
@@ -70,7 +77,7 @@ export class Shortcut {
         break
       }
       if (typeof result === 'number') endCounts[this.#filters[result]!]!++
-      else this.#send(records, result)
+      else this.#send(records, result, headers)
       times.add(timestamp)
       sizeBytes += Math.max(0, records.keySize) + records.valueSize
       lastMs = timestamp
@@ -92,7 +99,7 @@ export class Shortcut {
     return count
   }
 
-  #send(records: RecordCursor, value: Uint8Array): void {
+  #send(records: RecordCursor, value: Uint8Array, headers: RecordHeader[]): void {
     const { host, sinkTopics } = this.#task
     const { key, timestamp: timestampMs } = records
     const last = this.#steps.length - 1
@@ -101,7 +108,6 @@ export class Shortcut {
     this.#steps[last]!.times.add(timestampMs)
     target.recordCount++
     target.byteCount += (key?.length ?? 0) + value.length
-    const headers = records.headerCount === 0 ? NO_HEADERS : withoutFallbackMark(records.headers as RecordHeader[])
     host.sendResult!({ target, key, value, headers, timestampMs, partition: undefined, source: undefined }, true)
   }
 }

@@ -133,6 +133,7 @@ export class Sink implements Processor<unknown, unknown> {
       topic,
       step: this.#node.name,
       isChosen: typeof this.#node.topic !== 'string',
+      isInternal: internal !== false,
       recordCount: 0,
       byteCount: 0,
       keyContext: { topic, part: 'key', ...internal },

@@ -31,6 +31,7 @@ export interface SinkTopic {
   readonly step: string
   /** True if a function has chosen the topic, so that a wrong name is the fault of one record. */
   readonly isChosen?: boolean
+  readonly isInternal: boolean
   recordCount: number
   /** The total size of keys and values. Strings count one byte per character. */
   byteCount: number
@@ -63,6 +64,8 @@ export interface LateRecord {
 export interface TaskHost extends StoreHost {
   readonly applicationId: string
   now(): number
+  /** True if the host replaces the timestamps of changelog records with the time of writing. */
+  readonly writesOwnTimes?: boolean
   readonly monotonicMs?: () => number
   /** Writes a record. Records for the same partition keep their order. */
   send(record: RecordToWrite): void

@@ -24,6 +24,7 @@ import { Source } from './source.ts'
 import { Step } from './step.ts'
 import type { RecordToProcess, SinkTopic, TaskHost } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
+import { LEAD_KEY } from './time-header.ts'
 
 export interface TaskParts {
   readonly id: string
@@ -78,6 +79,7 @@ export class Task implements StoreContext, TaskWork {
   #source: RecordToProcess | undefined
   /** The origin of an update that was delayed in a cache or buffer. It applies while `#source` is undefined. */
   #delayedMetadata: RecordMetadata | undefined
+  #newestLoggedMs = -1
   #sourceBytes: RecordContext['sourceBytes']
   readonly #waitingFor: Promise<void>[] = []
 
@@ -336,6 +338,11 @@ export class Task implements StoreContext, TaskWork {
     const topic = this.#loggedTopics.get(store)
     // A write from `init` belongs to no record, so it gets the wall-clock time.
     const time = timestamp === -1 && this.current === undefined ? undefined : timestamp
+    if (this.host.writesOwnTimes && timestamp !== undefined && timestamp > this.#newestLoggedMs) {
+      this.#newestLoggedMs = timestamp
+      const leadMs = timestamp - this.host.now()
+      if (leadMs > (this.processorMetadata.get(LEAD_KEY) ?? 0)) this.processorMetadata.set(LEAD_KEY, leadMs)
+    }
     if (topic !== undefined) this.host.send({ topic, partition: this.#partition, key, value, timestamp: time, headers })
   }
 

@@ -20,7 +20,7 @@ import { createKeySerde, keyColumnsOf, type RecordKey } from '../record-key.ts'
 import { paddedRowSerde, rowSerde } from '../row-encoding.ts'
 import { compileFlatten } from '../row-functions.ts'
 import { compileColumnReader, createRowReader, type DecodedRecord } from '../source-rows.ts'
-import { createTimestampReader } from '../timestamps.ts'
+import { createTimestampReader, toSearchTime } from '../timestamps.ts'
 import { buildAggregate } from './aggregate.ts'
 import { buildDeduplicate } from './deduplicate.ts'
 import type { RowStream, RowTable } from './flow.ts'
@@ -153,7 +153,10 @@ export class StepBuilder {
           value,
           source.type === 'STREAM' && value === null ? Math.max(0, Math.min(timestamp, partitionTime)) : timestamp,
         ))
-    const reset = chooseReset(this.#steps.filter((step) => readsTopic(step, source.topic)))
+    const reset = chooseReset(
+      this.#steps.filter((step) => readsTopic(step, source.topic)),
+      this.#environment,
+    )
     const unused = this.#environment.reportsRows ? [] : findUnusedValues(this.#steps, source)
     const copiesAll = this.#steps.some((step) => readsTopic(step, source.topic) && step.copiesAll)
     const { registry, onGap } = this.#environment
@@ -242,14 +245,14 @@ function storeOf({ name, key, width }: StepOf<'toTable' | 'materialize'>, isCach
 }
 
 /** Chooses where a topic is first read. Undefined leaves it to `auto.offset.reset`. */
-function chooseReset(steps: readonly StepOf<'source'>[]): OffsetReset | undefined {
+function chooseReset(steps: readonly StepOf<'source'>[], environment: RunEnvironment): OffsetReset | undefined {
   const { source, start } = steps[0]!
   // A table needs all of its rows.
   if (source.type === 'TABLE') return 'earliest'
   if (steps.every((step) => step.start === undefined)) return steps[0]!.flink?.startup
   // Each read filters by its own start, so reading from too early is only slower.
   const isShared = steps.every((step) => JSON.stringify(step.start) === JSON.stringify(start))
-  return !isShared || start === undefined || ('timestamp' in start && source.timestamp !== undefined)
-    ? 'earliest'
-    : start
+  if (!isShared || start === undefined) return 'earliest'
+  if (!('timestamp' in start)) return start
+  return source.timestamp === undefined ? { timestamp: toSearchTime(start.timestamp, source, environment) } : 'earliest'
 }

@@ -7,6 +7,7 @@ import { SqlError } from '../../errors.ts'
 import type { PullPlan } from '../../plan/pull-query.ts'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { PullEvaluator, type ReadBounds, resolveReadBounds } from '../../run/pull-evaluator.ts'
+import { toSearchTime } from '../../run/timestamps.ts'
 import { estimateSize } from '../../types/heap-size.ts'
 import type { Row } from '../../types/value.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
@@ -245,7 +246,10 @@ export class PullQueries {
         .filter((partition) => partition >= bounds.partition.min && partition <= bounds.partition.max),
       fromOffset: Math.min(bounds.offset.min, Number.MAX_SAFE_INTEGER),
       toOffset: bounds.offset.max,
-      fromTimestampMs: bounds.timestamp.min > 0 ? Math.min(bounds.timestamp.min, Number.MAX_SAFE_INTEGER) : undefined,
+      fromTimestampMs:
+        bounds.timestamp.min > 0
+          ? Math.min(toSearchTime(bounds.timestamp.min, source, environment), Number.MAX_SAFE_INTEGER)
+          : undefined,
       isolationLevel: settings.get('ksql.streams.consumer.isolation.level'),
       signal: sink.signal,
     }

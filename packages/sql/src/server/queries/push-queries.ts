@@ -6,6 +6,7 @@ import type { Column } from '../../catalog/source.ts'
 import type { PushPlan } from '../../plan/push-query.ts'
 import { compileRowPipeline } from '../../run/row-pipeline.ts'
 import { buildPushTopology } from '../../run/streams/topologies.ts'
+import { toSearchTime } from '../../run/timestamps.ts'
 import type { StatementOf } from '../../syntax/statement.ts'
 import type { Row } from '../../types/value.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
@@ -205,7 +206,9 @@ export class PushQueries {
       topic: source.topic,
       from: position === undefined ? settings.get('ksql.streams.auto.offset.reset') : 'earliest',
       ...(position !== undefined &&
-        ('offset' in position ? { fromOffset: position.offset } : { fromTimestampMs: position.timestamp })),
+        ('offset' in position
+          ? { fromOffset: position.offset }
+          : { fromTimestampMs: toSearchTime(position.timestamp, source, environment) })),
       follows: true,
       isolationLevel: settings.get('ksql.streams.consumer.isolation.level'),
       signal: abort.signal,

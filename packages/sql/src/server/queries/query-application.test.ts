@@ -70,7 +70,7 @@ test.each([
   ['join', 'within', false],
   ['deduplicate', 'withinMs', true],
 ])('the tasks of a step "%s" are aligned if it has "%s" (without it: %s)', (kind, field, isAlways) => {
-  const input = { kind: 'source' }
+  const input = { kind: 'source', source: {} }
   const isAligned = (given, value) =>
     build(given, { step: { kind, input, left: input, right: input, [field]: value } }).taskTimeAlignment
   expect([

@@ -3,6 +3,7 @@ import type { FailureHandler, KafkaStreamsOptions, KeyPlacement, Topology, Untim
 import { FAIL_ON_ROW_SETTING, type PersistentQuery, TABLES_FIRST_SETTING } from '../../catalog/command.ts'
 import { findScatteredTopics, findTrustedSources } from '../../catalog/key-placement.ts'
 import { aggregatesByArrival, isRepartitioned, listLookedUp, listSteps, type Step } from '../../catalog/query-plan.ts'
+import type { Source } from '../../catalog/source.ts'
 import { FailedRowError } from '../../run/failed-row.ts'
 import { createKeyLocator } from '../../run/key-partitions.ts'
 import { keyColumnsOf, type RecordKey } from '../../run/record-key.ts'
@@ -11,9 +12,10 @@ import { formatHost } from '../cluster/peers.ts'
 import type { StartOffsets } from '../cluster/start-offsets.ts'
 import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
-import { formatJson, maxTimestampAheadOf, type QueryLog } from './processing-logs.ts'
+import { formatJson, type QueryLog } from './processing-logs.ts'
 import { hasWindow } from './query-chain.ts'
 import { isStopAtGap } from './query-gaps.ts'
+import { chooseTimeOptions } from './time-options.ts'
 
 const COMMIT_INTERVAL_MS = 2000
 /** Records wake a query at once, so this only sets how often an idle query runs its timers. */
@@ -51,6 +53,7 @@ interface Application {
   readonly log: QueryLog
   /** The last step of the query's plan. It is absent if the options are built only to be validated. */
   readonly step?: Step
+  readonly target?: Source
   /** A push query has no standbys, transactions or dead letters, because nothing of it outlives its connection. */
   readonly isPersistent: boolean
   /** The ids that the source topics had when the query began. */
@@ -59,9 +62,10 @@ interface Application {
 
 /** Returns the options of the Streams application that runs a query. */
 export function toStreamsOptions(
-  { client, host, disk }: ServiceContext,
-  { applicationId, settings, log, step, isPersistent, inputIds }: Application,
+  context: ServiceContext,
+  { applicationId, settings, log, step, target, isPersistent, inputIds }: Application,
 ): KafkaStreamsOptions {
+  const { client, host, disk } = context
   const { kafka } = settings
   const processingGuarantee = isPersistent ? settings.get('ksql.streams.processing.guarantee') : 'at_least_once'
   const maxTaskIdleMs = settings.get('ksql.streams.max.task.idle.ms')
@@ -126,7 +130,7 @@ export function toStreamsOptions(
         throw new FailedRowError('A table, join or aggregate got a record without a key')
       log.droppedRecord(record)
     },
-    maxTimestampAheadMs: maxTimestampAheadOf(settings),
+    ...chooseTimeOptions(context, settings, step, target),
     watermarkIdleTimeoutMs: settings.get('ksql.streams.watermark.idle.timeout.ms'),
     taskTimeAlignment: settings.get('ksql.streams.task.time.alignment') && maxTaskIdleMs >= 0 && needsTimeOrder,
     joinTablesFirst: hasLookup || settings.get(TABLES_FIRST_SETTING),

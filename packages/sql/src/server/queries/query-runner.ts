@@ -29,8 +29,15 @@ export function buildQuery(
   onGap?: (gap: Gap) => GapPolicy,
 ) {
   const settings = context.settings.withStored(query.settings)
-  const { step } = query.plan
-  const application = { applicationId: applicationIdOf(settings, query.id), settings, log, step, isPersistent: true }
+  const { step, target } = query.plan
+  const application = {
+    applicationId: applicationIdOf(settings, query.id),
+    settings,
+    log,
+    step,
+    target,
+    isPersistent: true,
+  }
   const environment = failAtRows(toRunEnvironment(context, settings, log))
   const onValueGap = (gap: Gap) => {
     environment.onGap?.(gap)

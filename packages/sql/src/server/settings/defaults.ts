@@ -6,7 +6,7 @@ import {
   type OtherDefault,
   parseDefaultsName,
 } from '@ottla/platform/internal/defaults'
-import { DEFAULTS_SETTING, FAIL_ON_ROW_SETTING } from '../../catalog/command.ts'
+import { DEFAULTS_SETTING, FAIL_ON_ROW_SETTING, TIME_HEADER_SETTING } from '../../catalog/command.ts'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { SqlError } from '../../errors.ts'
 import type { querySettings } from './setting-table.ts'
@@ -26,6 +26,7 @@ export const sqlDefaults: DefaultsTables = {
       risk: 'The records of aborted transactions are read.',
     },
     'ksql.streams.task.time.alignment': { value: true, risk: 'Windows skip the rows of a slow partition as late.' },
+    [TIME_HEADER_SETTING]: { value: 'all', risk: 'Retention deletes the results of old events early.' },
     [REPARTITION_SETTING]: { value: 'always', risk: 'Joins and aggregates miss keys that are in another partition.' },
     'ksql.persistence.exact.types': {
       value: true,

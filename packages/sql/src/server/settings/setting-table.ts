@@ -5,6 +5,7 @@ import {
   FAIL_ON_ROW_SETTING,
   PREAGGREGATE_SETTING,
   TABLES_FIRST_SETTING,
+  TIME_HEADER_SETTING,
 } from '../../catalog/command.ts'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { DEFAULT_MEMORY_BYTES, MEMORY_SETTING } from '../../run/row-pipeline.ts'
@@ -350,7 +351,12 @@ export const querySettings = {
   'ksql.streams.max.timestamp.ahead.ms': whole(
     3_600_000,
     { min: 0, or: -1 },
-    "A query logs and skips a record whose time is further ahead of the server's clock. Keep it at most as large as the brokers' `log.message.timestamp.after.max.ms`. With -1, no record is skipped, and records from the future close windows.",
+    "A query logs and skips a record whose time is further ahead of the server's clock. Without `event.time.header`, keep it at most as large as the brokers' `log.message.timestamp.after.max.ms`. With -1, no record is skipped, and records from the future close windows. The tables of Flink's dialect have other defaults, for local times.",
+  ),
+  [TIME_HEADER_SETTING]: choice(
+    ['none', 'internal', 'all'],
+    'none',
+    "The topics whose records get the time of writing as their Kafka timestamp, and ROWTIME in a header. Retention then keeps the results of old events. New queries of Flink's dialect have `all`.",
   ),
   'ksql.streams.late.records.topic.name': optionalText(
     'The topic that receives the rows that a persistent query skips as late or as too far ahead. It must exist, and the user must be allowed to write to it.',

@@ -14,7 +14,7 @@ import type { ServiceContext } from '../service-context.ts'
 import { listWeakenings } from '../settings/defaults.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
 import { toFieldInfo } from './entity.ts'
-import { warnOfGuarantee } from './flink-guarantee.ts'
+import { warnOfGuarantees } from './flink-guarantee.ts'
 
 /** Describes sources and queries in the shapes of ksqlDB's API. */
 export class Descriptions {
@@ -105,7 +105,7 @@ export class Descriptions {
       sources: query.sources,
       sinks: plan.writesTopic ? [query.sink] : [],
       topology: buildQuery(this.#context, query).topology.describe(),
-      executionPlan: withWeakenings(explainPlan(plan), settings, warnOfGuarantee(id, settings)),
+      executionPlan: withWeakenings(explainPlan(plan), settings, warnOfGuarantees(query, settings)),
       overriddenProperties: query.settings,
       ksqlHostQueryStatus,
       queryType: 'PERSISTENT',

@@ -1,4 +1,6 @@
 import { KafkaError } from '@ottla/protocol'
+import { type PersistentQuery, TIME_HEADER_SETTING } from '../../catalog/command.ts'
+import { findTrustedSources, REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { isNewInFlink, type PlanContext } from '../../plan/context.ts'
 import { applicationIdOf } from '../queries/query-application.ts'
 import type { ServiceContext } from '../service-context.ts'
@@ -6,12 +8,17 @@ import type { SqlSettings } from '../settings/sql-settings.ts'
 
 const GUARANTEE = 'ksql.streams.processing.guarantee'
 
-/** Makes a new query of Flink's dialect exactly once, unless the setting is explicit or the server may not use transactions. */
+/** Gives a new query of Flink's dialect its defaults. It is exactly once only if the server may use transactions. */
 export async function withFlinkGuarantee(
-  context: PlanContext,
+  given: PlanContext,
   { client, settings }: ServiceContext,
 ): Promise<PlanContext> {
-  if (!isNewInFlink(context) || GUARANTEE in context.settings) return context
+  if (!isNewInFlink(given)) return given
+  const context =
+    TIME_HEADER_SETTING in given.settings
+      ? given
+      : { ...given, overrides: { ...given.overrides, [TIME_HEADER_SETTING]: 'all' } }
+  if (GUARANTEE in context.settings) return context
   const producer = client.producer({ transactionalId: applicationIdOf(settings, 'probe') })
   try {
     await producer.begin()
@@ -25,10 +32,17 @@ export async function withFlinkGuarantee(
   }
 }
 
-/** Returns a warning if a persistent query of Flink's dialect lacks the guarantee, and nobody has chosen that. */
-export function warnOfGuarantee(queryId: string, settings: SqlSettings): string[] {
-  if (settings.get('ksql.dialect') !== 'flink' || GUARANTEE in settings.forPlans) return []
-  return [
-    `Unlike in Flink, a crash can count rows twice. Allow the server the transactional ids that start with ${applicationIdOf(settings, queryId)}, and run: ALTER QUERY ${queryId} SET 'processing.guarantee'='exactly_once_v2';`,
-  ]
+/** Lists the guarantees that a persistent query of Flink's dialect lacks, although nobody has chosen that. */
+export function warnOfGuarantees({ id, plan }: PersistentQuery, settings: SqlSettings): string[] {
+  if (settings.get('ksql.dialect') !== 'flink') return []
+  const warnings = {
+    [GUARANTEE]: `a crash can count rows twice. Allow the server the transactional ids that start with ${applicationIdOf(settings, '')}, and run: ALTER QUERY ${id} SET 'processing.guarantee'='exactly_once_v2';`,
+    [TIME_HEADER_SETTING]: `retention deletes the results of old events early, and local times east of UTC are skipped. Run: ALTER QUERY ${id} SET 'event.time.header'='all';`,
+    ...(findTrustedSources(plan.step).size > 0 && {
+      [REPARTITION_SETTING]: `it misses keys from other partitioners than Java's. Run TERMINATE ${id}; and then its INSERT again.`,
+    }),
+  }
+  return Object.entries(warnings).flatMap(([name, text]) =>
+    name in settings.forPlans ? [] : `Unlike in Flink, ${text}`,
+  )
 }

@@ -41,6 +41,7 @@ export function instanceHost(
   return {
     ...output,
     waitForRetry,
+    writesOwnTimes: settings.eventTimeHeader !== 'none',
     outages: new Map(),
     applicationId: settings.applicationId,
     cacheMaxBytes: settings.task.cacheMaxBytes,

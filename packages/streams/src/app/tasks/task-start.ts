@@ -2,6 +2,7 @@ import type { TopicPartition } from '@ottla/client'
 import { type GroupOffset, listOffsets, partitionKey } from '@ottla/client/parts'
 import type { Gap } from '@ottla/platform/gaps'
 import { DROPPED_PREFIX } from '../../operators/operator.ts'
+import { LEAD_KEY } from '../../runtime/time-header.ts'
 import { disableRetention } from '../changelog-expiry.ts'
 import { checkCompactionLag } from '../compaction-lag.ts'
 import type { TaskGroup } from '../group/task-group.ts'
@@ -60,9 +61,10 @@ export async function lookUpTaskStart(
   }
   const saved = mergeOffsetMetadata([...committed.values()].map(({ metadata }) => decodeOffsetMetadata(metadata ?? '')))
   if (isActive) await checkCompactionLag(instance, plan, saved)
+  const leadMs = saved.processorMetadata.get(LEAD_KEY) ?? 0
   const cutoffs = unread.flatMap(({ store, topic, partition }) => {
     const timestamp = saved.processorMetadata.get(DROPPED_PREFIX + store)
-    return timestamp === undefined ? [] : { topic, partition, timestamp }
+    return timestamp === undefined ? [] : { topic, partition, timestamp: Math.max(0, timestamp - leadMs) }
   })
   const timeoutMs = instance.settings.consumer.defaultApiTimeoutMs
   const unexpired = await listOffsets(instance.client.cluster, cutoffs, { signal, timeoutMs, isCommittedOnly: false })

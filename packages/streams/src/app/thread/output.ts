@@ -9,6 +9,7 @@ import type { RecordToWrite, SinkRecord } from '../../runtime/task-host.ts'
 import { sizeOfHeaders } from '../../state/record-context.ts'
 import type { Instance } from '../instance.ts'
 import { isRecoverable } from './recoverable.ts'
+import { WriteTimes } from './write-times.ts'
 
 /** A record to produce. Changelog records and dead letters have no `target`, so no exception handler can drop them. */
 type Outgoing = SinkRecord | (RecordToSend & { readonly headers: RecordHeader[]; readonly target?: undefined })
@@ -59,6 +60,7 @@ export class Output {
   hasUncommitted = false
   readonly #applicationId: string
   readonly #isExactlyOnce: boolean
+  readonly #writeTimes: WriteTimes | undefined
   readonly #handlesRejections: boolean
   /** Returns whether the brokers do not know a topic, and a handler might skip its records. */
   readonly #maySkipTopic: (topic: string) => boolean
@@ -79,7 +81,8 @@ export class Output {
   #uncommittedBytes = 0
   #failure: { readonly error: unknown } | undefined
 
-  constructor({ client, settings, processId }: Instance, threadIndex: number, onProgress: () => void) {
+  constructor(instance: Instance, threadIndex: number, onProgress: () => void) {
+    const { client, settings, processId } = instance
     const { applicationId, isExactlyOnce } = settings
     // The transactional id is stable across restarts, so that the new producer aborts the old one's open transaction.
     const transactionalId = `${applicationId}-${processId}-${threadIndex}`
@@ -89,6 +92,7 @@ export class Output {
     const hasBatchSize = (settings.producer.batchSize ?? settings.producer['batch.size']) !== undefined
     this.#sendOptions = { ...SEND_OPTIONS, backlogBatchBytes: hasBatchSize ? 0 : BACKLOG_BATCH_BYTES }
     this.#isExactlyOnce = isExactlyOnce
+    this.#writeTimes = settings.eventTimeHeader === 'none' ? undefined : new WriteTimes(instance)
     this.#handlesRejections = handlesRejections(settings.task)
     this.#maySkipTopic = (topic) =>
       settings.task.productionExceptionHandler !== fail &&
@@ -198,7 +202,8 @@ export class Output {
     await this.producer.close({ timeoutMs })
   }
 
-  #add(topic: string, record: Outgoing, isBorrowed = false): void {
+  #add(topic: string, given: Outgoing, isBorrowed = false): void {
+    const record = this.#writeTimes?.stamp(topic, given as SinkRecord) ?? given
     let sizeBytes = RECORD_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)
     if (record.headers.length > 0) sizeBytes += sizeOfHeaders(record.headers) + record.headers.length
     // The producer rejects a whole call if one record is too large, so a large record is sent alone.
@@ -209,7 +214,7 @@ export class Output {
       chunk.records.push(isBorrowed ? { ...record, value: Buffer.from(record.value!) } : record)
     }
     chunk.sizeBytes += sizeBytes
-    const { timestampMs } = record
+    const { timestampMs } = given
     if (timestampMs !== undefined && timestampMs < chunk.oldestTimestamp) chunk.oldestTimestamp = timestampMs
     this.hasUncommitted = true
     const isFull = chunk.sizeBytes >= CHUNK_BYTES

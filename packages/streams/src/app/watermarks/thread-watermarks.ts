@@ -79,7 +79,10 @@ export class ThreadWatermarks {
         offset: processedOffset + 1,
       })),
     )
-    const latest = settings.task.maxTimestampAheadMs === undefined ? Number.MAX_SAFE_INTEGER : client.clock.now()
+    const latest =
+      settings.task.maxTimestampAheadMs === undefined
+        ? Number.MAX_SAFE_INTEGER
+        : client.clock.now() + settings.maxStreamTimeAheadMs
     if (tracked === undefined || tracked.time > latest) return { time: latest }
     return {
       ...tracked,

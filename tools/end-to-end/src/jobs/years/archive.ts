@@ -123,12 +123,17 @@ const sendBadEvent: ArchiveEvent = async (scene) => {
   await expectDeadLetters(scene, 'events-dead', 2)
 }
 
-/** The table would hide a short retention of the query's topic for as long as the sink keeps up. */
+/**
+ * The query's topic gets a retention below the events' age, or they would stay whatever their timestamps. The table would
+ * hide their loss for as long as the sink keeps up, so the topic itself is read.
+ */
 const checkBackfill: ArchiveEvent = async (scene) => {
   const count = scene.job.feed.acknowledged.length
+  await scene.site.run('ottla topics alter purchases --config retention.ms=604800000')
   await endBackfill(scene)
-  const output = await scene.site.run('kcat -C -e -q -b "$OTTLA_BOOTSTRAP_SERVER" -t purchases -f "%T\\n"')
-  const kept = output.split('\n').filter((time) => time !== '' && Number(time) < Date.now() - MONTH_MS).length
+  const output = await scene.site.run('kcat -C -e -q -b "$OTTLA_BOOTSTRAP_SERVER" -t purchases -f "%o\\n"')
+  const offsets = output.split('\n').filter(Boolean)
+  const kept = offsets.includes('0') ? offsets.length : 0
   if (kept < count) throw new Violation(`the query's topic kept ${kept} of ${count} old results`)
 }
 
