@@ -1,4 +1,8 @@
 defaults: safe-v1
+topics: # Compaction keeps every row, so that the view can be computed again.
+  shop.public.customers: { config: { cleanup.policy: compact } }
+  shop.public.orders: { config: { cleanup.policy: compact } }
+  shop.public.items: { config: { cleanup.policy: compact } }
 connectors:
   shop-changes:
     config:

@@ -1,8 +1,10 @@
 // @module-tag slow
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: The files have variables in this syntax.
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { connect } from '@ottla/client'
 import { applyChanges, describeCurrent, preparePlan, readDeclaration } from '@ottla/operations/apply'
 import { NodeDisk } from '@ottla/platform/node'
 import { World } from '@ottla/platform/simulated'
@@ -181,6 +183,46 @@ test('a value from the environment stays text in SQL, and no plan prints it', as
   expect([first, second].map(({ out, err }) => out + err).join()).not.toMatch(/Brien|Ng|T4/)
 })
 
+test('no plan prints a name, a topic setting or a quota from the environment', async () => {
+  for (const [name, value] of Object.entries({ TEAM: 'zq', KEPT: '77s', RATE: '77KiB' })) vi.stubEnv(name, value)
+  const file = {
+    topics: { '${TEAM}.orders': { config: { 'retention.ms': '${KEPT}' } } },
+    acls: [{ principal: 'User:${TEAM}-api', operations: ['read'], topic: ['${TEAM}.'], pattern: 'prefixed' }],
+    quotas: [{ user: '${TEAM}', config: { producer_byte_rate: '${RATE}' } }],
+    sql: ["CREATE STREAM ${TEAM}_in (n INT) WITH (KAFKA_TOPIC='${TEAM}.orders', FORMAT='JSON');"],
+  }
+  const first = await apply(file)
+  vi.stubEnv('KEPT', '777s')
+  const second = await run('plan', file)
+  expect(second.out).toContain('~ topic ${TEAM}.orders\n    retention.ms: (hidden) -> ${KEPT}')
+  expect(first.out + second.out).not.toMatch(/zq|7/i)
+})
+
+test('a table gains an aggregate for its reader, and needs a flag once its source has lost records', {
+  timeout: 180_000,
+}, async () => {
+  const file = (more: string) => ({
+    defaults: 'safe-v1',
+    sql: [
+      "CREATE STREAM paid (k STRING KEY, n INT) WITH (KAFKA_TOPIC='paid', VALUE_FORMAT='JSON', PARTITIONS=1);",
+      `CREATE TABLE sums AS SELECT k, COUNT(*) AS c${more} FROM paid GROUP BY k;`,
+      'CREATE TABLE report AS SELECT * FROM sums;',
+    ],
+  })
+  await apply(file(''))
+  await kafka.sql.execute("INSERT INTO paid VALUES ('a', 4); INSERT INTO paid VALUES ('a', 5);")
+  expect((await apply(file(', SUM(n) AS total'))).out).toContain('rows: computed again')
+  const { out } = await runOttla('sql', '--url', kafka.sql.url, '-o', 'json', '-e', 'SELECT * FROM report;')
+  expect(JSON.parse(out)).toEqual([{ K: 'a', C: 2, TOTAL: 9 }])
+  await using client = await connect({ bootstrapServers: kafka.bootstrapServers })
+  await client.admin.topics.deleteRecords([{ topic: 'paid', partition: 0, offset: 1 }])
+  expect(await run('apply', file(', MAX(n) AS total'), '--yes')).toMatchObject({
+    code: 1,
+    out: expect.stringContaining('offset 1 of paid-0'),
+    err: expect.stringContaining('--allow-data-loss'),
+  })
+})
+
 test('--current keeps the exact types that a source got from its defaults', async () => {
   const sql = ["CREATE STREAM exact WITH (KAFKA_TOPIC='exact', VALUE_FORMAT='AVRO');"]
   await apply({ defaults: 'safe-v1', topics: { exact: {} }, schemas: { 'exact-value': avro('Order', ['id']) }, sql })
@@ -195,6 +237,17 @@ test('a plan names a query that keeps its defaults, and a reader that loses its 
   await apply({ ...file, sql })
   expect((await run('plan', { ...file, sql, defaults: 'safe-v1' })).err).toContain('so rebuild it')
   expect((await apply(file, ...PRUNE)).err).toContain('FED_COPY, which writes the topic fed_out that sql FED_OUT still')
+})
+
+test('a plan names removed SQL of which only the topic has a prefix, and a missing config provider', async () => {
+  await apply({ sql: ["CREATE STREAM kept (n INT) WITH (KAFKA_TOPIC='mall.kept', FORMAT='JSON', PARTITIONS=1);"] })
+  expect((await run('plan', { prefixes: ['mall.'] }, '--prune')).err).toMatch(/KEPT.*only its topics are within/)
+  const config = {
+    'connector.class': 'FileStreamSink',
+    topics: 'mall.kept',
+    'tasks.max': '${vault:db:tasks}',
+  }
+  expect((await run('plan', { connectors: { db: { config } } })).err).toContain('the config provider vault')
 })
 
 test('--current gives users with similar names different variables', async () => {

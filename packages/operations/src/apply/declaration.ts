@@ -57,6 +57,9 @@ export interface DeclaredStatement {
   readonly prelude: readonly string[]
 }
 
+/** A name within a message. A variable is matched as a whole, so that its own name is never replaced. */
+const NAME = /\$\{\w+\}|[\w.@-]*[\w@-]/g
+
 /** The resources that a set of files declares, with their variables replaced. */
 export class Declaration {
   /** The name prefixes within which undeclared resources may be deleted. */
@@ -78,13 +81,24 @@ export class Declaration {
   /** The written form of each `setting=value` that has a value from the environment. */
   readonly templates = new Map<string, string>()
 
+  /** The written form of each name that has a value from the environment. */
+  readonly names = new Map<string, string>()
+
+  /** Keeps the written form of a setting whose units were converted. */
+  convert<T>(setting: string, written: unknown, converted: T): T {
+    const template = this.templates.get(`${setting}=${written}`)
+    if (template !== undefined) this.templates.set(`${setting}=${converted}`, template)
+    return converted
+  }
+
   /** Whether a name is within the prefixes. */
   owns(name: string): boolean {
     return this.prefixes.some((prefix) => name.startsWith(prefix))
   }
 
-  /** Replaces each secret value in a string with its variable. */
-  redact(text: string): string {
+  /** Replaces each secret value and each name from the environment with its variable. */
+  redact(given: string): string {
+    const text = this.names.size === 0 ? given : given.replace(NAME, (name) => this.names.get(name) ?? name)
     if (this.secrets.size === 0) return text
     const values = [...this.secrets.keys()].sort((left, right) => right.length - left.length)
     const pattern = new RegExp(values.map((value) => value.replace(/[^\w]/g, '\\$&')).join('|'), 'g')

@@ -1,4 +1,5 @@
 import { InputError } from '@ottla/record-io'
+import { HIDDEN_SECRET } from '../security/connect-secrets.ts'
 import type { Adapter, Findings, PlanOptions, ResourceKind, Services, Step } from './adapter.ts'
 import type { Declaration, Place } from './declaration.ts'
 import { dependenciesFirst } from './dependency-order.ts'
@@ -82,13 +83,15 @@ export function summarizePlan({ declaration, steps, deferred, undeclared, warnin
   const changes = steps.map(({ adapter: { kind }, step }) => ({
     action: step.action,
     kind,
-    name: kind === 'sql' ? declaration.redact(step.label ?? step.name) : step.name,
-    differences: step.differences.map(({ field, from, to }) =>
-      kind === 'sql' || kind === 'connector'
-        ? { field, from: redact(from), to: redact(to) }
-        : { field, from: from ?? null, to: to ?? null },
-    ),
-    risks: step.risks ?? [],
+    // Whoever confirms a deletion must see what it deletes.
+    name: step.action === 'delete' && kind !== 'sql' ? step.name : declaration.redact(step.label ?? step.name),
+    differences: step.differences.map(({ field, from, to }) => {
+      if (kind === 'sql' || kind === 'connector') return { field, from: redact(from), to: redact(to) }
+      const template = declaration.templates.get(`${field}=${to}`)
+      // The earlier value probably came from the environment too.
+      return { field, from: (template && from ? HIDDEN_SECRET : from) ?? null, to: template ?? to ?? null }
+    }),
+    risks: (step.risks ?? []).map(({ type, reason }) => ({ type, reason: declaration.redact(reason) })),
     isDeferred: deferred.has(step),
   }))
   return { changes, undeclared, warnings, problems }

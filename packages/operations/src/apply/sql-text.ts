@@ -4,7 +4,7 @@ import type { Dialect } from './declaration.ts'
 export const COMMENT_OR_QUOTE = /--.*|\/\*[\s\S]*?\*\/|'[^']*(?:''[^']*)*'|`[^`]*(?:``[^`]*)*`|"[^"]*(?:""[^"]*)*"/
 /** Also matches a variable, a number, a word or an operator. The server does the real parsing. */
 const TOKEN = new RegExp(
-  `${COMMENT_OR_QUOTE.source}|${/\$\{\w+\}|\d+\.\d+|[\w@]+|->|[<>!:]=|<>|=>|\|\||\S/.source}`,
+  `${COMMENT_OR_QUOTE.source}|${/\d+\.\d+|(?:[\w@]|\$\{\w+\})+|->|[<>!:]=|<>|=>|\|\||\S/.source}`,
   'g',
 )
 

@@ -1,7 +1,7 @@
 import { type Position, SqlError, suggestName } from '../errors.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import type { SqlType } from '../types/sql-type.ts'
-import type { Command, PersistentQuery } from './command.ts'
+import { type Command, isShadow, type PersistentQuery, type Rebuild } from './command.ts'
 import { listSteps } from './query-plan.ts'
 import type { Source, View } from './source.ts'
 
@@ -58,6 +58,8 @@ export class Catalog {
       }
       case 'putQuery':
         return new Catalog(sources, types, withEntry(queries, change.query.id, change.query))
+      case 'advanceRebuild':
+        return new Catalog(...this.#advance(queries.get(change.id)!, change.rebuild))
       case 'dropSource':
         return new Catalog(
           withoutKeys(sources, [change.name]),
@@ -127,8 +129,20 @@ export class Catalog {
 
   /** Returns the query that the source's CREATE statement started. Pull queries on a table read its store. */
   creatorOf(name: string): PersistentQuery | undefined {
-    for (const query of this.queries.values()) if (query.sink === name && !query.isInsert) return query
-    return undefined
+    return this.writersOf(name).findLast((query) => !query.isInsert && !isShadow(query))
+  }
+
+  /** Returns the query that is rebuilding a table. */
+  rebuilderOf(name: string): PersistentQuery | undefined {
+    return this.writersOf(name).find(({ rebuild }) => rebuild !== undefined)
+  }
+
+  #advance(old: PersistentQuery, rebuild: Rebuild | undefined) {
+    const query = { ...old, rebuild }
+    const { name, originalName, creator } = this.requireSource(query.sink)
+    const source = { ...query.plan.target, name, originalName, creator }
+    const sources = isShadow(old) && !isShadow(query) ? withEntry(this.sources, name, source) : this.sources
+    return [sources, this.types, withEntry(this.queries, query.id, query)] as const
   }
 
   /** The queries keep their plans, and so continue on their topics without a restart. */

@@ -16,12 +16,30 @@ export interface PersistentQuery {
   /** True for INSERT INTO, and false for the query that a CREATE statement started. */
   readonly isInsert: boolean
   readonly isPaused: boolean
+  /** Set until the query has taken over the topic of a table that it rebuilds. */
+  readonly rebuild?: Rebuild | undefined
+}
+
+/** The progress of a rebuild. docs/formats/sql.md describes its phases. */
+export interface Rebuild {
+  readonly phase: 'building' | 'draining' | 'serving' | 'copying' | 'closing'
+  readonly replacedId: string
+  /** The offsets of the staging topic's partitions before which the table's topic has its records. */
+  readonly copied?: readonly number[] | undefined
+  /** The offsets at which the current round of copying ends. */
+  readonly until?: readonly number[] | undefined
+}
+
+/** Returns whether a query rebuilds a table that readers still get from the old query. Ending it then changes nothing. */
+export function isShadow({ rebuild }: PersistentQuery): boolean {
+  return rebuild?.phase === 'building' || rebuild?.phase === 'draining'
 }
 
 /** A change to the catalog. A source or query that has the name of an existing one replaces it. */
 export type CatalogChange =
   | { readonly kind: 'putSource'; readonly source: Source; readonly query?: PersistentQuery | undefined }
   | { readonly kind: 'putQuery'; readonly query: PersistentQuery }
+  | { readonly kind: 'advanceRebuild'; readonly id: string; readonly rebuild: Rebuild | undefined }
   | { readonly kind: 'dropSource'; readonly name: string }
   | { readonly kind: 'swapSources'; readonly names: readonly [string, string] }
   | { readonly kind: 'putType'; readonly name: string; readonly type: SqlType }
@@ -51,7 +69,7 @@ export const EXACT_TYPES_VERSION = 6
 export const FLINK_VERSION = 7
 /** Likewise for an aggregate that stores slices, which older servers would take for windows. */
 export const SLICES_VERSION = 8
-/** Likewise for a query with one of these settings, which older servers would run without their guarantees. */
+/** Likewise for a rebuild, and for a query with one of these settings, which older servers would run without their guarantees. */
 export const NEWEST_VERSION = 9
 export const DEFAULTS_SETTING = 'ksql.defaults'
 export const TIME_HEADER_SETTING = 'ksql.streams.event.time.header'
@@ -76,6 +94,7 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   const query = 'query' in change ? change.query : undefined
+  if (query?.rebuild) return NEWEST_VERSION
   if (query && [DEFAULTS_SETTING, FAIL_ON_ROW_SETTING, TIME_HEADER_SETTING].some((name) => name in query.settings))
     return NEWEST_VERSION
   if (query && listSteps(query.plan.step).some((step) => step.kind === 'aggregate' && step.isSliced))

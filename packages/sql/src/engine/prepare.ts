@@ -38,11 +38,13 @@ import { needsTableHistory, warnOfBacklog } from './backlogs.ts'
 import type { Cluster } from './cluster.ts'
 import type { Effect } from './effects.ts'
 import { planForPlacement } from './key-placement.ts'
+import { planRebuild, rejectDuringRebuild } from './rebuild.ts'
 import { checkSourceTopics, planTopic, requireTopic } from './topics.ts'
 
 const COMMAND_KINDS = [
   'createSource',
   'createAs',
+  'rebuildTable',
   'insertInto',
   'dropSource',
   'alterSource',
@@ -119,6 +121,8 @@ async function prepare(
       return checkExisting(statement, context) ?? (await prepareSource(statement, text, context, cluster))
     case 'createAs':
       return checkExisting(statement, context) ?? (await prepareCreateAs(statement, text, context, cluster))
+    case 'rebuildTable':
+      return prepareRebuild(statement, text, context, cluster)
     case 'insertInto': {
       const properties = new Properties(statement.properties, ['QUERY_ID'], statement.position)
       return prepareInsert((placed) => planInsertInto(statement, text, properties, placed), context, cluster)
@@ -231,6 +235,8 @@ function checkExisting(
       hint: 'Drop it first, or choose another name.',
     })
   }
+  const rebuilder = catalog.rebuilderOf(name)
+  if (rebuilder !== undefined) throw rejectDuringRebuild(rebuilder)
   if (statement.kind === 'createSource' && catalog.creatorOf(name) !== undefined) {
     throw new SqlError(
       'invalid-replace',
@@ -399,6 +405,28 @@ async function prepareCreateAs(
     message: [`Created query with ID ${query.id}`, ...warnings].join('. Warning: '),
     effects,
   }
+}
+
+async function prepareRebuild(
+  statement: StatementOf<'rebuildTable'>,
+  text: string,
+  context: PlanContext,
+  cluster: Cluster,
+): Promise<Prepared> {
+  let effects: Effect[] = []
+  const outcome = await planRebuild(statement, text, context, async (create, createText, own) => {
+    const properties = new Properties(create.properties, SINK_PROPERTIES, create.position)
+    const planIn = (placed: PlanContext) => planCreateAs(create, createText, properties, placed)
+    const planned = await planForRecords(planIn, ({ query }) => query.plan.step, own, cluster)
+    const { target } = planned.query.plan
+    await checkSourceTopics(planned, cluster)
+    effects = [
+      ...planSchemas(target, ['key', 'value'], true),
+      ...(await planTopic(target, properties, await requireTopic(planned.leftmost, cluster), cluster)),
+    ]
+    return planned
+  })
+  return { ...outcome, effects }
 }
 
 /** Plans a new query for the records that its sources have. */

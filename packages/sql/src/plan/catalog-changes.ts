@@ -1,5 +1,6 @@
 import type { Catalog } from '../catalog/catalog.ts'
 import type { CatalogChange, PersistentQuery } from '../catalog/command.ts'
+import { isShadow } from '../catalog/command.ts'
 import { recordPartOf, type Source } from '../catalog/source.ts'
 import { type Position, SqlError, suggestName } from '../errors.ts'
 import { checkRecordPart, isUnwrapped } from '../formats/formats.ts'
@@ -180,6 +181,12 @@ export function planControlQuery(
   const queries = query
     ? [query]
     : [...catalog.queries.values()].filter(({ plan }) => action !== 'TERMINATE' || plan.writesTopic)
+  const switching = action === 'TERMINATE' && queries.find((one) => one.rebuild && !isShadow(one))
+  if (switching)
+    throw new SqlError('in-use', `The query ${switching.id} is taking over the topic of its table.`, {
+      position,
+      hint: 'Wait until it has, or drop the table.',
+    })
   const message = `${query ? 'Query' : 'All queries'} ${{ TERMINATE: 'terminated', PAUSE: 'paused', RESUME: 'resumed' }[action]}.`
   return { change: { kind: 'controlQueries', action, ids: queries.map(({ id }) => id) }, message }
 }

@@ -1,4 +1,5 @@
 import type { Catalog } from '../catalog/catalog.ts'
+import type { PersistentQuery } from '../catalog/command.ts'
 import type { Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
 import type { FunctionCatalog } from '../functions/catalog.ts'
@@ -27,6 +28,8 @@ export interface PlanContext {
   readonly nowMs?: number | undefined
   /** The sources by name, as they were when the queries of a headless server last stored their rows. */
   readonly storedSources?: ReadonlyMap<string, Source> | undefined
+  /** Returns why a query can no longer read all that an older one has read. It is set on servers that can rebuild tables. */
+  readonly findLostHistory?: ((next: PersistentQuery, oldId: string) => Promise<string | undefined>) | undefined
   /** Set if the query may exist already. It receives the errors that earlier releases lacked, and planning continues. */
   readonly tolerate?: ((error: SqlError) => void) | undefined
 }

@@ -5,16 +5,24 @@ import { type Position, SqlError } from '../errors.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import { findJoinProblem } from './replace-join.ts'
 
+const OTHER_CHANGES = 'ALTER QUERY changes settings. For other changes,'
+
 /** A plan with the query's own text. The `statement` of its target is another one if the query is an INSERT. */
 interface Query {
   readonly statement: string
   readonly plan: QueryPlan
 }
 
-/** Returns the procedure for a change that needs new state. */
-function describeRebuild({ type, name }: Source): string {
+/** Returns whether REBUILD TABLE applies. It writes each row again, which would repeat a stream's rows and final results. */
+export function isRebuildable({ step, target, writesTopic }: QueryPlan): boolean {
+  const isFinal = listSteps(step).some((one) => one.kind === 'aggregate' && one.isFinal)
+  return writesTopic && target.type === 'TABLE' && !isFlinkPlan(step) && !isFinal
+}
+
+/** Returns the procedure for a change that needs another topic. */
+export function describeSwap({ type, name }: Pick<Source, 'type' | 'name'>): string {
   const [current, other] = [name, `${name}_2`].map(formatName)
-  return `ALTER QUERY changes settings. For other changes, run SET 'auto.offset.reset'='earliest' and create it as ${other}. When that has caught up, run ALTER ${type} ${current} SWAP WITH ${other} and DROP ${type} ${other}.`
+  return `run SET 'auto.offset.reset'='earliest' and create it as ${other}. When that has caught up, run ALTER ${type} ${current} SWAP WITH ${other} and DROP ${type} ${other}.`
 }
 
 /** Checks that a source can replace another without changing the meaning of the records in their topic. */
@@ -22,7 +30,7 @@ export function checkSourceReplacement(old: Source, next: Source, position: Posi
   const reject = (problem: string) =>
     new SqlError('invalid-replace', `${formatName(old.name)} cannot be replaced, because ${problem}`, {
       position,
-      hint: describeRebuild(old),
+      hint: `${OTHER_CHANGES} ${describeSwap(old)}`,
     })
   const describeFormat = ({ name, delimiter, nullableRepresentation, isWrapped }: Source['keyFormat']) => [
     name,
@@ -58,7 +66,10 @@ export function checkQueryReplacement(before: Query, after: Query, position: Pos
     new SqlError(
       'invalid-replace',
       `The query of ${formatName(next.target.name)} cannot be replaced, because ${problem}`,
-      { position, hint: describeRebuild(next.target) },
+      {
+        position,
+        hint: `${OTHER_CHANGES} ${isRebuildable(next) ? 'write REBUILD instead of CREATE OR REPLACE.' : describeSwap(next.target)}`,
+      },
     )
   if (isSameQuery(before, after)) return
   const steps = [...listSteps(old.step), ...listSteps(next.step)]

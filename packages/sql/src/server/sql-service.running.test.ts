@@ -153,7 +153,7 @@ it('says how to rebuild a query whose keys have moved to new partitions', SLOW, 
   await expectRows('SELECT * FROM counts;', [])
   await client.admin.topics.createPartitions([{ topic: 'grown', count: 2 }])
   await server.execute(create)
-  await expectFailure(id, /has 1 partitions.*SWAP WITH/)
+  await expectFailure(id, /has 1 partitions.*REBUILD TABLE COUNTS;/)
 })
 
 it('continues a replaced join with its stored rows', SLOW, async () => {

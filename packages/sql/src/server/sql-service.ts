@@ -22,6 +22,7 @@ import { PushQueries } from './queries/push-queries.ts'
 import { inputTopicsOf, toStreamsOptions } from './queries/query-application.ts'
 import { QueryGaps } from './queries/query-gaps.ts'
 import type { QueryEnding, QuerySink } from './queries/query-sink.ts'
+import { Rebuilds } from './rebuild/rebuilds.ts'
 import type { ServiceContext, SqlServiceOptions } from './service-context.ts'
 import { ServiceError } from './service-error.ts'
 import type { SqlSettings } from './settings/sql-settings.ts'
@@ -60,6 +61,7 @@ export class SqlService {
   #parts!: StatementParts
   #dispatcher!: QueryDispatcher
   #sweeper: LeftoverSweeper | undefined
+  #rebuilds: Rebuilds | undefined
   #producer: Producer | undefined
   #kafkaCheck: Promise<boolean> | undefined
 
@@ -286,6 +288,7 @@ export class SqlService {
   async stop(): Promise<void> {
     const reason = new ServiceError('stopping', 'The server is stopping.')
     this.#stopping.abort(reason)
+    this.#rebuilds?.reconcile([])
     await Promise.all([
       this.#push.stop(reason),
       this.#persistent.stop(),
@@ -325,6 +328,7 @@ export class SqlService {
       )
     // Start queries only after the replay, so that a query never runs if a later command replaces or terminates it.
     isReplayed = true
+    this.#rebuilds = new Rebuilds(this.#parts)
     this.#reconcile()
     this.#sweeper = new LeftoverSweeper(context, commands, (id) => this.#push.running.has(id))
     this.#sweeper.start(() => this.#persistent.learnServers())
@@ -344,6 +348,7 @@ export class SqlService {
   #reconcile(): void {
     const { catalog, isTerminated } = this.#parts.commands.state
     this.#persistent.reconcile(isTerminated ? new Map() : catalog.queries, catalog.writtenTopics)
+    this.#rebuilds?.reconcile(isTerminated || this.#stopping.signal.aborted ? [] : catalog.queries.values())
     this.#push.endOrphans((name) => !isTerminated && catalog.sources.has(name))
   }
 

@@ -70,6 +70,7 @@ class StatementParser {
     if (tokens.accept('INSERT')) return this.#insert()
     if (tokens.accept('DROP')) return this.#drop()
     if (tokens.accept('ALTER')) return this.#alter()
+    if (tokens.accept('REBUILD')) return this.#rebuild()
     if (tokens.acceptOne('SHOW', 'LIST')) return this.#show()
     if (tokens.accept('DESCRIBE')) return this.#describe()
     if (tokens.accept('EXPLAIN')) return this.#explain()
@@ -157,6 +158,25 @@ class StatementParser {
     return tokens.accept('AS')
       ? { kind: 'createAs', ...creation, query: this.#query() }
       : { kind: 'createSource', ...creation, isReadOnly, columns }
+  }
+
+  #rebuild(): Body {
+    const tokens = this.#tokens
+    const isPartial = tokens.accept('PARTIAL')
+    const definitionOffset = tokens.peek().startOffset
+    tokens.expect('TABLE')
+    const name = tokens.name('a table name')
+    if (!tokens.isAt('WITH') && !tokens.isAt('AS')) return { kind: 'rebuildTable', name, isPartial }
+    const creation = {
+      type: 'TABLE',
+      name,
+      orReplace: true,
+      ifNotExists: false,
+      properties: this.#properties(),
+    } as const
+    tokens.expect('AS')
+    const definition = { kind: 'createAs', ...creation, query: this.#query() } as const
+    return { kind: 'rebuildTable', name, isPartial, definitionOffset, definition }
   }
 
   #column(): ColumnDefinition {

@@ -59,6 +59,15 @@ export type Statement = { readonly position: Position } & (
       readonly name: string
       readonly columns: readonly ColumnDefinition[]
     }
+  | {
+      readonly kind: 'rebuildTable'
+      readonly name: string
+      /** Whether the sources may have lost records. */
+      readonly isPartial: boolean
+      /** Where TABLE starts in the text, if the statement has a new query. */
+      readonly definitionOffset?: number
+      readonly definition?: Creation & { readonly kind: 'createAs'; readonly query: Query }
+    }
   | { readonly kind: 'swapSources'; readonly type: SourceType; readonly name: string; readonly otherName: string }
   | { readonly kind: 'alterQuery'; readonly queryId: string; readonly settings: readonly Override[] }
   | { readonly kind: 'createType'; readonly name: string; readonly type: SqlType; readonly ifNotExists: boolean }

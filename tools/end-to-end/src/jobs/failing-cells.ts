@@ -23,12 +23,6 @@ export const failingCells: readonly FailingCell[] = [
     cause: "A migration or a repair drops the table's copy. The dashboard's view prevents that, so the table stops.",
   },
   {
-    job: 'live-view',
-    events: ['new-field', 'new-field-default'],
-    symptom: /The query of REVENUE cannot be replaced/,
-    cause: 'A query with state cannot gain a column, and `apply` does not rebuild it.',
-  },
-  {
     job: 'cluster',
     events: ['full-disk'],
     symptom: /writes stalled/,

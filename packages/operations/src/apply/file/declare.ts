@@ -26,15 +26,17 @@ export function declareOnce<T extends { readonly at: Place }>(all: Map<string, T
   all.set(name, resource)
 }
 
-export function declareTopic({ topics }: Declaration, at: Place, name: string, topic: Entry<'topics'>): void {
+export function declareTopic(declaration: Declaration, at: Place, name: string, topic: Entry<'topics'>): void {
   if (!/^(?!\.\.?$)[\w.-]{1,249}$/.test(name))
     throw new InputError(`${at()}: '${name}' is not a topic name; use up to 249 letters, digits, '.', '_' and '-'`)
   const settings = Object.entries(topic?.config ?? {}).map(([setting, value]) => [
     setting,
-    value === null ? null : attempt(at, () => expandUnits(setting, withoutExponent(String(value)))),
+    value === null
+      ? null
+      : attempt(at, () => declaration.convert(setting, value, expandUnits(setting, withoutExponent(String(value))))),
   ])
   const [partitions, replicationFactor] = [topic?.partitions, topic?.replicationFactor].map((one) => countOf(at, one))
-  declareOnce(topics, name, { at, partitions, replicationFactor, config: Object.fromEntries(settings) })
+  declareOnce(declaration.topics, name, { at, partitions, replicationFactor, config: Object.fromEntries(settings) })
 }
 
 export function countOf(at: Place, value: string | number | undefined): number | undefined {
@@ -88,7 +90,7 @@ export function declareAcls(
 }
 
 export function declareQuota(
-  { quotas }: Declaration,
+  declaration: Declaration,
   at: Place,
   { user, clientId, ip, config }: Entry<'quotas'>,
 ): void {
@@ -97,8 +99,11 @@ export function declareQuota(
   const entity: QuotaEntity = Object.fromEntries(parts)
   const values = Object.entries(config)
     .filter(([, value]) => value !== undefined)
-    .map(([name, value]) => [name, value === null ? null : attempt(at, () => parseQuota(name, String(value)))])
-  declareOnce(quotas, quotaEntityText(entity), { at, entity, values: Object.fromEntries(values) })
+    .map(([name, value]) => [
+      name,
+      value === null ? null : attempt(at, () => declaration.convert(name, value, parseQuota(name, String(value)))),
+    ])
+  declareOnce(declaration.quotas, quotaEntityText(entity), { at, entity, values: Object.fromEntries(values) })
 }
 
 export function declareConnector(
@@ -115,7 +120,7 @@ export function declareConnector(
 
 /** `atLine` returns the place of a line of the script. */
 export function declareScript(
-  { sql }: Declaration,
+  { sql, names }: Declaration,
   atLine: (line: number) => Place,
   script: Expanded,
   defaults?: string,
@@ -130,6 +135,8 @@ export function declareScript(
     const name = identify(text, dialect)?.key
     // A variable outside quotes can hold whole statements.
     const shown = shownStatements.length === statements.length ? shownStatements[index]!.text : ''
+    const [real, written] = [text, shown].map((one) => identify(one, dialect)?.name)
+    if (real !== undefined && written !== undefined && real !== written) names.set(real, written)
     if (name !== undefined) declareOnce(sql, name, { at, text, shown, dialect, prelude: [...prelude] })
     else if (/^(SET|UNSET|ASSERT)\b/i.test(text)) prelude.push(text)
     else {

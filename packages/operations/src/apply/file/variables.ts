@@ -11,6 +11,10 @@ import { attempt } from './source-document.ts'
 const VARIABLE = /\$(\$?)\{([A-Z_][A-Z0-9_]*)(?::-([^}]*))?\}/g
 const ONE_VARIABLE = new RegExp(`^${VARIABLE.source}$`)
 
+/** The settings whose values name a resource. The key of a map has none. */
+const NAME_SETTING =
+  /^(|name|topicName|principal|topic|group|transactionalId|delegationToken|userPrincipal|user|clientId|ip|host|subject|prefixes)(\[\])?$/
+
 const SQL_PART = new RegExp(`${VARIABLE.source}|${COMMENT_OR_QUOTE.source}`, 'g')
 /** The servers' messages are searched for values. A shorter one, such as a port, would match unrelated words. */
 const REDACTED_LENGTH_MIN = 8
@@ -30,9 +34,9 @@ export class Variables {
   /** The names that the files have used so far. */
   readonly used = new Set<string>()
   readonly #sources: Sources
-  readonly #declaration: Pick<Declaration, 'secrets' | 'templates'>
+  readonly #declaration: Pick<Declaration, 'secrets' | 'templates' | 'names'>
 
-  constructor(sources: Sources, declaration: Pick<Declaration, 'secrets' | 'templates'>) {
+  constructor(sources: Sources, declaration: Pick<Declaration, 'secrets' | 'templates' | 'names'>) {
     this.#sources = sources
     this.#declaration = declaration
   }
@@ -40,7 +44,9 @@ export class Variables {
   /** `setting` is the name of the setting whose value this is. */
   expand(text: string, setting = ''): string {
     const { value, shown } = this.#replace(text, setting)
-    if (shown !== value) this.#declaration.templates.set(`${setting}=${value}`, shown)
+    if (shown === value) return value
+    this.#declaration.templates.set(`${setting}=${value}`, shown)
+    if (NAME_SETTING.test(setting)) this.#declaration.names.set(toBareName(value), toBareName(shown))
     return value
   }
 
@@ -91,6 +97,11 @@ export class Variables {
     const { given, environment, defaults } = this.#sources
     return (given[name] ?? environment[name]) || (defaults.get(name) ?? fallback)
   }
+}
+
+/** Leaves out the type of a principal, and the dot that ends a prefix. */
+function toBareName(name: string): string {
+  return name.replace(/^\w+:(\w+=)?|\.$/g, '')
 }
 
 function endsInLogin(text: string): boolean {

@@ -9,6 +9,7 @@ export interface Query {
   readonly queryType: string
   readonly sources: readonly string[]
   readonly sinks: readonly string[]
+  readonly rebuild?: { readonly phase: string; readonly problem?: string }
   readonly overriddenProperties: Readonly<Record<string, unknown>>
 }
 

@@ -14,6 +14,8 @@ export interface Preview {
   readonly subjects: readonly string[]
   readonly lacksInput?: boolean
   readonly columns?: { readonly from: string; readonly to: string }
+  /** Set if the table needs a rebuild. `loss` says why its sources lack records. */
+  readonly rebuild?: { readonly loss?: string }
   readonly warnings: readonly string[]
   readonly problem?: string
 }

@@ -18,6 +18,7 @@ import { topicNamed } from '../graph.ts'
 import { describeError, identify } from '../sql-text.ts'
 import { type Existing, readCatalog } from './sql-catalog.ts'
 import { previewDeclared, requestPreviews, type Statement } from './sql-preview.ts'
+import { rebuildTable } from './sql-rebuild.ts'
 import {
   compareSettings,
   readScriptSettings,
@@ -74,7 +75,14 @@ export const sql: Adapter<SqlState, Work> = {
       const differences = compareStatement(statement, changed, findings)
       if (preview?.columns || (type === 'view' && (!hasRun || statement.sources.some((name) => changed.has(name)))))
         changed.add(key)
-      return differences.length === 0 ? [] : [{ ...step, action: 'update', differences }]
+      if (differences.length === 0) return []
+      if (preview?.rebuild) differences.push({ field: 'rows', to: 'computed again from its sources' })
+      const loss = preview?.rebuild?.loss
+      const risks =
+        loss === undefined
+          ? []
+          : [{ type: 'data-loss', reason: `the new rows lack a part of their input: ${loss}` } as const]
+      return [{ ...step, action: 'update', differences, risks }]
     })
   },
 
@@ -139,12 +147,13 @@ export const sql: Adapter<SqlState, Work> = {
 
   apply(services, steps, report) {
     const send = async ({ work: { request, statement } }: Step<Work>) => {
-      const { preview, hasRun, isUnforeseeable } = statement ?? {}
+      const { hasRun, isUnforeseeable } = statement ?? {}
+      let preview = statement?.preview
       if ((preview?.lacksInput && preview.problem) || isUnforeseeable) {
-        const { columns } = await previewWithInput(services, statement!)
-        if (hasRun && columns === undefined) return
+        preview = await previewWithInput(services, statement!)
+        if (hasRun && preview.columns === undefined) return
       }
-      await services.sql!.execute(request)
+      await (preview?.rebuild ? rebuildTable(services, statement!) : services.sql!.execute(request))
     }
     return inTurn(steps, send, (step, error) => report(step, error && describeError(error)))
   },
@@ -231,6 +240,11 @@ function compareStatement(statement: Statement, changed: ReadonlySet<string>, fi
       )
   } else if (type === 'source' && statement.isUnforeseeable)
     return [{ field: 'columns', to: 'as the new schemas have them' }]
+  else if (preview?.rebuild?.loss !== undefined)
+    findings.warn(
+      at,
+      `sql ${name} keeps its columns, unlike on an empty cluster: ${preview.rebuild.loss}; REBUILD PARTIAL TABLE accepts that`,
+    )
   else if (preview?.problem === undefined) return columns
   else if (columns.length > 0)
     findings.warn(at, `sql ${name} keeps its columns, unlike on an empty cluster: ${describeError(preview.problem)}`)

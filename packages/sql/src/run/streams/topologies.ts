@@ -22,6 +22,7 @@ export interface PersistentTopology {
 export function buildPersistentTopology(
   { plan }: Pick<PersistentQuery, 'plan'>,
   environment: RunEnvironment,
+  topic = plan.target.topic,
 ): PersistentTopology {
   const { step, target } = plan
   const builder = new StepBuilder(step, environment, plan.writesTopic ? target : undefined)
@@ -29,7 +30,7 @@ export function buildPersistentTopology(
     const values = withKeyCopy(builder.stream(step), target)
     // In Flink's dialect, a watermark applies only to the readers of a table.
     const rows = target.declaration === undefined ? withTimestamps(values, target, environment) : values
-    rows.to(target.topic, createTopicSerdes(target, environment.registry, undefined, environment.onGap) as never)
+    rows.to(topic, createTopicSerdes(target, environment.registry, undefined, environment.onGap) as never)
   } else builder.build(step)
   return {
     topology: builder.streams.build(),

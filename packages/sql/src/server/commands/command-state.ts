@@ -1,4 +1,4 @@
-import type { Client } from '@ottla/client'
+import type { Client, RecordToSend } from '@ottla/client'
 import { Catalog, topicsOf } from '../../catalog/catalog.ts'
 import type { Command } from '../../catalog/command.ts'
 import type { QueryOrigin } from '../cluster/query-origin.ts'
@@ -41,6 +41,8 @@ export type LogEntry = LoggedCommand | GapCommand | Termination
 export interface PreparedEntry {
   readonly entry: LogEntry | undefined
   readonly start?: StartOffsets | undefined
+  /** Records to write instead of an entry. Like an entry, they are committed only if no other command has come between. */
+  readonly rows?: { readonly topic: string; readonly records: readonly RecordToSend[] } | undefined
 }
 
 export interface CommandStatus {
@@ -92,6 +94,7 @@ export class CommandState {
 }
 
 function listTouchedTopics({ change }: Command, before: Catalog): string[] {
+  if (change.kind === 'advanceRebuild') return topicsOf(before.queries.get(change.id)!)
   const view =
     change.kind === 'putView' ? change.view : change.kind === 'dropView' ? before.views.get(change.name) : undefined
   const names =

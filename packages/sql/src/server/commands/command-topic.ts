@@ -123,7 +123,10 @@ export class CommandTopic implements CommandStore {
           isPreparing = false
           if (!isWritten && prepared!.entry !== undefined)
             await this.#commit(producer, prepared!.entry, prepared!.start, pending.id)
-          else await producer.abort()
+          else if (prepared!.rows !== undefined) {
+            await producer.sendInBatches(prepared!.rows.topic, prepared!.rows.records)
+            await producer.commit()
+          } else await producer.abort()
           return { ...prepared!, offset: pending.offset ?? this.state.lastOffset }
         } catch (error) {
           // Closing ends the reader and aborts the transaction, which fails whichever step is running.

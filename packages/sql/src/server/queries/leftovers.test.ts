@@ -20,7 +20,7 @@ test.each([undefined, 'degraded'])('a sweep removes only what no query uses (pro
     const ids = [...kept, 'query_Q_1', push('OLD', 31_000)]
     for (const id of ids) await client.admin.groups.commit(PREFIX + id, [{ topic: 's', partition: 0, offset: 0 }])
     const { settings, logger } = createStubContext({ 'ksql.transient.query.cleanup.service.period.seconds': '60' })
-    const state = { endedQueryIds: new Set(['Q_1']) }
+    const state = { catalog: { queries: new Map() }, endedQueryIds: new Set(['Q_1']) }
     const commands = { state, catchUp: async () => Object.assign(state, { problem }) }
     const sweeper = new LeftoverSweeper(
       { client, settings, logger, disk: world.node('two').restart().disk },

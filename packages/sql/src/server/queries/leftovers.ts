@@ -1,9 +1,10 @@
 import { backoffAfter, type Timer } from '@ottla/platform'
 import { KafkaStreams, resetApplication, StreamsError, Topology } from '@ottla/streams'
+import { deleteTopic } from '../cluster/kafka-cluster.ts'
 import type { CommandStore } from '../commands/command-state.ts'
 import type { ServiceContext } from '../service-context.ts'
 import type { SqlSettings } from '../settings/sql-settings.ts'
-import { applicationIdOf, servicePrefixOf } from './query-application.ts'
+import { applicationIdOf, servicePrefixOf, stagingTopicOf } from './query-application.ts'
 
 /** How often a removal is tried while other servers are still leaving the group. The sweep tries again later. */
 const REMOVAL_ATTEMPTS = 8
@@ -105,6 +106,10 @@ export class LeftoverSweeper {
     for (const queryId of state.problem === undefined ? state.endedQueryIds : []) {
       const id = applicationIdOf(settings, queryId)
       if (names.some((name) => name === id || name.startsWith(`${id}-`))) abandoned.add(id)
+    }
+    for (const { id, rebuild } of state.catalog.queries.values()) {
+      const staging = stagingTopicOf(settings, id)
+      if (rebuild === undefined && names.includes(staging)) await deleteTopic(client, staging)
     }
     for (const id of abandoned) {
       if (!hasMembers(id) && !this.#stopping.signal.aborted)

@@ -6,7 +6,7 @@ import type { ServiceContext } from '../service-context.ts'
 import { removeApplication } from './leftovers.ts'
 import { applicationIdOf } from './query-application.ts'
 import { isSameChain, QueryChains } from './query-chain.ts'
-import { QueryRunner } from './query-runner.ts'
+import { outputOf, QueryRunner } from './query-runner.ts'
 
 /** The states of the queries on one server. `statuses` is undefined if the server has not responded. */
 export interface ServerReport {
@@ -38,12 +38,22 @@ export class PersistentQueries {
   }
 
   /** Starts, pauses, replaces and terminates queries. It returns without waiting for them. */
-  reconcile(queries: ReadonlyMap<string, PersistentQuery>, writtenTopics?: ReadonlySet<string>): void {
+  reconcile(stored: ReadonlyMap<string, PersistentQuery>, writtenTopics?: ReadonlySet<string>): void {
     if (this.#stopping.signal.aborted) return
+    const queries = new Map(stored)
+    for (const { rebuild } of stored.values()) {
+      // The old query waits until the new one has passed it, so that no reader goes back in time.
+      const old = rebuild && rebuild.phase !== 'building' && stored.get(rebuild.replacedId)
+      if (old) queries.set(old.id, { ...old, isPaused: true })
+    }
     this.chains = new QueryChains([...queries.values()], writtenTopics)
     for (const [id, runner] of this.#runners) {
       const query = queries.get(id)
-      if (query?.plan === runner.query.plan && isSameChain(runner.chain, this.chains.find(query.plan)))
+      if (
+        query?.plan === runner.query.plan &&
+        outputOf(query) === outputOf(runner.query) &&
+        isSameChain(runner.chain, this.chains.find(query.plan))
+      )
         runner.update(query)
       else this.#end(id, runner, { isForGood: query === undefined })
     }

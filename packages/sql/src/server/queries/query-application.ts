@@ -35,6 +35,11 @@ export function applicationIdOf(settings: SqlSettings, queryId: string): string 
   return sqlGroupOf(`${servicePrefixOf(settings)}_command_topic`, queryId)
 }
 
+/** Returns the topic to which a query writes during a rebuild. It is named like a repartition topic, so that it ends with the query. */
+export function stagingTopicOf(settings: SqlSettings, queryId: string): string {
+  return `${applicationIdOf(settings, queryId)}-Rebuild-repartition`
+}
+
 export function inputTopicsOf({ plan }: PersistentQuery): string[] {
   return [...new Set(listSteps(plan.step).flatMap((step) => (step.kind === 'source' ? step.source.topic : [])))]
 }

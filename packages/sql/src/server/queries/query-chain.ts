@@ -46,7 +46,8 @@ export class QueryChains {
     this.#writtenTopics = writtenTopics
     for (const query of queries) {
       const { writesTopic, target } = query.plan
-      if (writesTopic) this.#writers.set(target.topic, [...(this.#writers.get(target.topic) ?? []), query])
+      if (writesTopic && query.rebuild === undefined)
+        this.#writers.set(target.topic, [...(this.#writers.get(target.topic) ?? []), query])
     }
     for (const { plan } of queries)
       if (hasWindow(plan.step)) for (const { topic } of this.#findEarlierSources(plan.step)) this.#awaited.add(topic)

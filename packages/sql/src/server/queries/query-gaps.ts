@@ -3,13 +3,25 @@ import { checkPositions, gapOf, isReplaced } from '@ottla/client/parts'
 import type { Logger } from '@ottla/platform'
 import { type Gap, type GapListing, type GapPolicy, gapKinds } from '@ottla/platform/gaps'
 import { StreamsError } from '@ottla/streams'
+import type { PersistentQuery } from '../../catalog/command.ts'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { listSteps, type QueryPlan } from '../../catalog/query-plan.ts'
+import { isRebuildable } from '../../plan/replace.ts'
+import { formatName } from '../../syntax/format-expression.ts'
 import type { CommandStore } from '../commands/command-state.ts'
 import { type GapEvent, toGapCommand } from '../commands/gap-commands.ts'
 
-export const REBUILD = 'Create the stream or table under another name, and switch to it with ALTER ... SWAP WITH'
-export const REPARTITION = `Run SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest'; first`
+/** Returns the steps that compute the result of a query again. */
+export function adviseRebuild({ id, sink, plan, isInsert, rebuild }: PersistentQuery, needsNewTopic = false): string {
+  const settings = `SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest';`
+  if (isInsert)
+    return `Run TERMINATE ${id}; ${settings} and then its INSERT again, into a new topic if its rows must not repeat`
+  if (needsNewTopic || !isRebuildable(plan))
+    return `Run ${settings} first. Create the stream or table under another name, and when that has caught up, switch to it with ALTER ... SWAP WITH`
+  return rebuild
+    ? `Run TERMINATE ${id}; and start the rebuild again`
+    : `Run REBUILD TABLE ${formatName(sink)}; to compute the table again`
+}
 
 const CHECK_TIMEOUT_MS = 5000
 
@@ -63,8 +75,11 @@ export class QueryGaps {
     const { client, logger } = this.#parts
     if (this.#ledgerOf(queryId).isAcknowledged(found)) return 'continue'
     const decision = gapKinds[found.code].isCertain ? policy : 'continue'
-    const first = found.code === 'KEY_MISPLACED' ? REPARTITION : VALUE_CODES.has(found.code) ? found.remedy : undefined
-    const remedy = first === undefined ? REBUILD : `${first}. ${REBUILD}`
+    const query = this.#parts.commands().state.catalog.queries.get(queryId)
+    const changesTypes = VALUE_CODES.has(found.code)
+    const remedy = [changesTypes && found.remedy, query && adviseRebuild(query, changesTypes)]
+      .filter(Boolean)
+      .join('. ')
     const gap = found.code === 'READER_OVERTAKEN' ? found : { ...found, remedy }
     const event = { queryId, gap, policy: decision, timeMs: client.clock.now() }
     // The command topic is kept forever, so a gap that is still open is not stored again.

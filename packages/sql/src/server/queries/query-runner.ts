@@ -4,7 +4,7 @@ import { formatGap, type Gap, type GapListing, type GapPolicy } from '@ottla/pla
 import type { WorkStatus } from '@ottla/platform/internal/work-status'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
-import { FAIL_ON_ROW_SETTING, type PersistentQuery } from '../../catalog/command.ts'
+import { FAIL_ON_ROW_SETTING, isShadow, type PersistentQuery } from '../../catalog/command.ts'
 import { failAtRows, isFailedRow } from '../../run/failed-row.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
@@ -12,9 +12,9 @@ import { type QueryFailure, type QueryStatus, slowestWatermark } from '../cluste
 import { completeMovedQuery, readTopicIds } from '../cluster/query-origin.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { type QueryLog, toRunEnvironment } from './processing-logs.ts'
-import { applicationIdOf, inputTopicsOf, toStreamsOptions } from './query-application.ts'
+import { applicationIdOf, inputTopicsOf, stagingTopicOf, toStreamsOptions } from './query-application.ts'
 import { NO_CHAIN, type QueryChain } from './query-chain.ts'
-import { hasGainedColumn, isStopAtGap, REBUILD, REPARTITION } from './query-gaps.ts'
+import { adviseRebuild, hasGainedColumn, isStopAtGap } from './query-gaps.ts'
 
 /** A query that has run this long without a failure restarts after the shortest delay again. */
 const STABLE_AFTER_MS = 300_000
@@ -43,7 +43,13 @@ export function buildQuery(
     environment.onGap?.(gap)
     if (onGap?.(gap) === 'stop') throw new StreamsError('gap', formatGap(gap))
   }
-  return { ...buildPersistentTopology(query, { ...environment, onGap: onValueGap }), application }
+  const topic = query.rebuild && stagingTopicOf(settings, query.id)
+  return { ...buildPersistentTopology(query, { ...environment, onGap: onValueGap }, topic), application }
+}
+
+/** Returns where a query writes. It does not run while the last of its staged rows are copied. */
+export function outputOf({ rebuild }: PersistentQuery): 'target' | 'staging' | 'nowhere' {
+  return rebuild === undefined ? 'target' : rebuild.phase === 'closing' ? 'nowhere' : 'staging'
 }
 
 /** Describes the queries of a chain as Streams applications. */
@@ -74,6 +80,7 @@ export class QueryRunner {
   #failure: WorkStatus | undefined
   /** When the query last began to start or rebalance. It is undefined while the query runs. */
   #startingSinceMs: number | undefined
+  #rebuildFailure: string | undefined
   #onUpdate: (() => void) | undefined
   #inputIds: Readonly<Record<string, string>> | undefined
   #placement = { isMisplaced: false, untilMs: 0 }
@@ -112,8 +119,17 @@ export class QueryRunner {
     if (this.#failure !== undefined) return this.#failure
     if (isPaused)
       return { state: 'stopped', reason: 'a user has paused it', remedy: `Run: RESUME ${id};`, isRequested: true }
+    const { rebuild } = this.#query
+    if (this.#rebuildFailure !== undefined)
+      return {
+        state: 'stopped',
+        reason: this.#rebuildFailure,
+        remedy: 'Fix the cause. The rebuild continues by itself',
+      }
     const outage = this.#listTasks().find((task) => task.outage)?.outage
     if (outage !== undefined) return { state: 'waiting', ...outage }
+    if (rebuild !== undefined)
+      return { state: 'waiting', reason: `its rebuild is in the phase ${rebuild.phase}`, sinceMs: null }
     if (this.#startingSinceMs === undefined) return { state: 'working' }
     return {
       state: 'waiting',
@@ -135,10 +151,16 @@ export class QueryRunner {
 
   /** Takes over a PAUSE, a RESUME, or a change of the query's gaps. The plan must be the same. */
   update(query: PersistentQuery): void {
+    if (query.rebuild !== this.#query.rebuild) this.#rebuildFailure = undefined
     this.#query = query
     if (query.isPaused || this.#stoppingGaps.length > 0) this.current?.app.pause()
     else this.current?.app.resume()
     this.#onUpdate?.()
+  }
+
+  /** Shows a failure in the query's health until the phase of its rebuild ends. */
+  noteRebuildFailure(reason: string): void {
+    this.#rebuildFailure = `its rebuild has failed: ${reason}`
   }
 
   /** Commits, leaves the group and closes the stores. */
@@ -197,6 +219,8 @@ export class QueryRunner {
   }
 
   get #policy(): GapPolicy {
+    // A rebuild that has missed records must not replace the table.
+    if (isShadow(this.#query)) return 'stop'
     return this.#context.settings.withStored(this.#query.settings).get('ksql.streams.task.on.gap')
   }
 
@@ -231,7 +255,7 @@ export class QueryRunner {
       ({ topic, partition, misplacedOffset }) => ({
         type: 'USER',
         timestamp: this.#context.client.clock.now(),
-        errorMessage: `The key at offset ${misplacedOffset} of ${topic}-${partition} belongs in another partition, so joins can miss rows and a key can have several rows. Its producer uses another partitioner, spelling or key schema, or the topic has gained partitions. ${REPARTITION}. ${REBUILD}.`,
+        errorMessage: `The key at offset ${misplacedOffset} of ${topic}-${partition} belongs in another partition, so joins can miss rows and a key can have several rows. Its producer uses another partitioner, spelling or key schema, or the topic has gained partitions. ${adviseRebuild(this.#query)}.`,
       }),
     )
   }
@@ -246,6 +270,7 @@ export class QueryRunner {
       random,
     }
     await after
+    if (outputOf(this.#query) === 'nowhere') return
     await this.#waitForAcknowledgements()
     for (let failureCount = 0; !signal.aborted; this.restartCount++) {
       const startMs = clock.monotonicMs()
@@ -262,7 +287,7 @@ export class QueryRunner {
         failureCount =
           failureClassOf(error) === 'outage' || clock.monotonicMs() - startMs > STABLE_AFTER_MS ? 1 : failureCount + 1
         const delayMs = Math.round(backoffAfter(failureCount, backoff))
-        this.#recordFailure(withRemedy(error, id), delayMs)
+        this.#recordFailure(withRemedy(error, this.#query), delayMs)
         // The sleep rejects only when the query is stopped.
         await Promise.allSettled([clock.sleep(delayMs, signal)])
       }
@@ -330,14 +355,15 @@ function describeStop(queryId: string, { id, code, message, lastMs }: GapListing
 }
 
 /** Adds the remedies to the errors that every restart meets again. */
-function withRemedy(error: unknown, queryId: string): unknown {
+function withRemedy(error: unknown, query: PersistentQuery): unknown {
+  const queryId = query.id
   if (isFailedRow(error)) {
     const remedy = `Handle such rows with CREATE OR REPLACE. To skip them or write nulls instead, run: ALTER QUERY ${queryId} SET '${FAIL_ON_ROW_SETTING}'='false';`
     return advise({ kind: 'processing', message: messageOf(error), cause: error }, remedy)
   }
   if (!(error instanceof StreamsError)) return error
   // The reset that Streams recommends would write to the same sink topic again, from an empty state.
-  const rebuild = `. A source has gained partitions, so its keys have moved. ${REBUILD}.`
+  const rebuild = `. A source has gained partitions, so its keys have moved. ${adviseRebuild(query)}.`
   if (error.kind === 'topology')
     return new StreamsError('topology', error.message.replace(/: reset the application.*/, rebuild), {
       cause: error.cause,

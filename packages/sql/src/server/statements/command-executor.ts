@@ -17,6 +17,8 @@ import { checkCacheRoom, measureCache } from '../queries/memory-limits.ts'
 import type { PersistentQueries } from '../queries/persistent-queries.ts'
 import { findStartOffsets, inputTopicsOf } from '../queries/query-application.ts'
 import { buildQuery } from '../queries/query-runner.ts'
+import { findLostHistory } from '../rebuild/lost-history.ts'
+import { openStaging } from '../rebuild/staging.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Entity } from './entity.ts'
@@ -120,7 +122,15 @@ export class CommandExecutor {
   ): Promise<PreparedCommand> {
     const { context } = this.#parts
     if (context.hasLogins) await this.authorizeSchemas(statement, session.caller)
-    const given = session.toPlanContext(context, catalog, sequence)
+    const findLoss = async (query: PersistentQuery, oldId: string) => {
+      // The response names topics and offsets.
+      await this.#authorize({ kind: 'putQuery', query }, catalog, session.caller, 'allowsOrIsMissing')
+      return findLostHistory(context, query, oldId)
+    }
+    const given = {
+      ...session.toPlanContext(context, catalog, sequence),
+      findLostHistory: session.saved ? undefined : findLoss,
+    }
     const planContext = 'select' in statement && statement.select ? await withFlinkGuarantee(given, context) : given
     const prepared = await prepareCommand(statement, session.substitute(text), planContext, cluster)
     if (prepared.command === undefined) return prepared
@@ -162,6 +172,8 @@ export class CommandExecutor {
   /** Checks the schemas that a statement names before it is planned, because the planner's errors show their fields. */
   async authorizeSchemas(statement: CommandStatement, caller: SqlCaller): Promise<void> {
     const { permissions, registry } = this.#parts.context
+    if (statement.kind === 'rebuildTable' && statement.definition)
+      return this.authorizeSchemas({ ...statement.definition, position: statement.position }, caller)
     if (statement.kind !== 'createSource' && statement.kind !== 'createAs') return
     const properties = new Properties(statement.properties, SOURCE_PROPERTIES, statement.position)
     // This throws if the user may not describe the topic, whose subjects provide the missing columns.
@@ -217,7 +229,9 @@ export class CommandExecutor {
       timeMs: context.client.clock.now(),
       topics: topics.map(({ topic }) => topic),
       inputIds: await readTopicIds(context.client, inputTopicsOf(query!)),
-      start: await findStartOffsets(context, built.topology, built.application),
+      start: query!.rebuild
+        ? await openStaging(context, query!)
+        : await findStartOffsets(context, built.topology, built.application),
     }
   }
 
@@ -287,6 +301,7 @@ export class CommandExecutor {
 }
 
 function changedNamesOf(change: CatalogChange): readonly string[] {
+  if (change.kind === 'putQuery' && change.query.rebuild) return [change.query.sink]
   if (change.kind === 'swapSources') return change.names
   return change.kind === 'putSource' ? [change.source.name] : change.kind === 'dropSource' ? [change.name] : []
 }
@@ -301,6 +316,8 @@ function toCommandId(statement: CommandStatement): string {
     case 'createSource':
     case 'createAs':
       return `${statement.type.toLowerCase()}/${quoteName(statement.name)}/create`
+    case 'rebuildTable':
+      return `table/${quoteName(statement.name)}/rebuild`
     case 'flinkTable':
       return `table/${quoteName(statement.name)}/create`
     case 'createView':

@@ -107,6 +107,14 @@ export class Descriptions {
       topology: buildQuery(this.#context, query).topology.describe(),
       executionPlan: withWeakenings(explainPlan(plan), settings, warnOfGuarantees(query, settings)),
       overriddenProperties: query.settings,
+      ...(query.rebuild && {
+        rebuild: {
+          phase: query.rebuild.phase,
+          problem: statuses.flatMap(({ health }) =>
+            health?.state === 'stopped' ? `${health.reason}. ${health.remedy}` : [],
+          )[0],
+        },
+      }),
       ksqlHostQueryStatus,
       queryType: 'PERSISTENT',
       queryErrors: statuses.flatMap(({ errors }) => errors),

@@ -1,16 +1,19 @@
 /** `PREVIEW` tells `ottla plan` what each statement of a script uses and would change. It runs none of them. */
+
 import { messageOf, nextTurn } from '@ottla/platform'
 import type { SchemaText } from '@ottla/serdes'
 import type { Catalog } from '../../catalog/catalog.ts'
+import { isShadow, NEWEST_VERSION } from '../../catalog/command.ts'
 import { formatColumns } from '../../catalog/source.ts'
 import { ClusterSandbox } from '../../engine/cluster.ts'
-import { isCommandStatement, planColumns } from '../../engine/prepare.ts'
+import { type CommandStatement, isCommandStatement, planColumns } from '../../engine/prepare.ts'
 import { SqlError } from '../../errors.ts'
 import { FORMATS } from '../../formats/formats.ts'
 import { findLatest } from '../../formats/registry-schemas.ts'
 import type { PlanContext } from '../../plan/context.ts'
 import { Properties, SOURCE_PROPERTIES } from '../../plan/properties.ts'
 import { readDeclaredFormat, readTopic } from '../../plan/source-definition.ts'
+import { tokenize } from '../../syntax/lexer.ts'
 import { showTodaysForm } from '../../syntax/older-forms.ts'
 import { splitStatements } from '../../syntax/split.ts'
 import type { StatementOf } from '../../syntax/statement.ts'
@@ -39,9 +42,13 @@ interface Preview {
   /** Whether its topic or one of these subjects does not exist yet. */
   lacksInput?: boolean
   columns?: { readonly from: string; readonly to: string }
+  /** Set if the table needs REBUILD TABLE. `loss` says why its sources lack records. */
+  rebuild?: { readonly loss?: string | undefined }
   warnings: string[]
   problem?: string
 }
+
+type Rehearsed = Awaited<ReturnType<CommandExecutor['rehearse']>>
 
 export async function previewScript(json: string, parts: ExecutorParts, caller: SqlCaller): Promise<Entity> {
   const script = parseScript(json, parts.context.settings.get('ksql.server.request.max.statements'))
@@ -129,13 +136,18 @@ class Previewer {
           )
           if (from !== to) preview.columns = { from: from!, to: to! }
         }
-        if (hasRun && preview.columns === undefined && statement.kind !== 'createSource') break
-        const after = await executor.rehearse(statement, source.text, {
-          session,
-          catalog,
-          cluster,
-          sequence: ++this.#sequence,
-        })
+        if (hasRun && preview.columns === undefined && statement.kind !== 'createSource') {
+          const other = catalog.rebuilderOf(name)
+          if (other && isShadow(other) && other.statement !== old?.statement)
+            preview.warnings.push(`${other.id} will give it another query; to cancel that, run TERMINATE ${other.id}`)
+          break
+        }
+        const planning = { session, catalog, cluster, sequence: ++this.#sequence }
+        const rehearse = (one: CommandStatement) => executor.rehearse(one, source.text, planning)
+        const after =
+          statement.kind === 'createAs' && old?.type === 'TABLE' && statement.type === 'TABLE'
+            ? await this.#changeTable(statement, source.text, rehearse, preview)
+            : await rehearse(statement)
         this.#catalog = after.catalog
         preview.topic = after.catalog.sources.get(name)?.topic
         preview.warnings = after.message.split('. Warning: ').slice(1)
@@ -145,6 +157,31 @@ class Previewer {
       break
     }
     return preview
+  }
+
+  /** Chooses between replacing a table's query and rebuilding the table, and returns the outcome. */
+  async #changeTable(
+    definition: StatementOf<'createAs'>,
+    text: string,
+    rehearse: (statement: CommandStatement) => Promise<Rehearsed>,
+    preview: Preview,
+  ): Promise<Rehearsed> {
+    const { name, position } = definition
+    const [replaced] = await Promise.allSettled([rehearse(definition)])
+    // A replacement leaves new columns empty in the existing rows, which the rows of other tables can fill.
+    const canFill = preview.columns && preview.sources.every((one) => this.#catalog.sources.get(one)?.type === 'TABLE')
+    if (replaced.status === 'fulfilled' && !canFill) return replaced.value
+    const definitionOffset = tokenize(text, position).find(({ value }) => value === 'TABLE')!.startOffset
+    const [rebuilt] = await Promise.allSettled([
+      rehearse({ kind: 'rebuildTable', name, isPartial: true, definition, definitionOffset, position }),
+    ])
+    const loss = rebuilt.status === 'fulfilled' ? rebuilt.value.message.split('. Warning: ')[1] : undefined
+    if (replaced.status === 'fulfilled' && (loss !== undefined || rebuilt.status === 'rejected')) return replaced.value
+    if (rebuilt.status === 'rejected') throw rebuilt.reason
+    preview.rebuild = { loss }
+    const { catalog } = rebuilt.value
+    const change = { kind: 'advanceRebuild', id: catalog.rebuilderOf(name)!.id, rebuild: undefined } as const
+    return { catalog: catalog.apply({ version: NEWEST_VERSION, statement: text, change }), message: '' }
   }
 
   async #findInput(statement: StatementOf<'createSource'>, context: PlanContext): Promise<Partial<Preview>> {

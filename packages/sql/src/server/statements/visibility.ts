@@ -80,6 +80,9 @@ function findCreatedName(statement: Statement): string | undefined {
 export function listUsedNames(statement: Statement): string[] {
   return [
     ...('query' in statement ? listSourceNames(statement.query, []) : []),
+    ...(statement.kind === 'rebuildTable' && statement.definition
+      ? listSourceNames(statement.definition.query, [])
+      : []),
     ...(statement.kind === 'dropView' ? [statement.name] : []),
     ...listChangedNames(statement),
   ]
@@ -88,7 +91,8 @@ export function listUsedNames(statement: Statement): string[] {
 function listChangedNames(statement: Statement): string[] {
   if ('target' in statement) return [statement.target]
   if (statement.kind === 'swapSources') return [statement.name, statement.otherName]
-  const isChange = statement.kind === 'alterSource' || statement.kind === 'dropSource'
+  const isChange =
+    statement.kind === 'rebuildTable' || statement.kind === 'alterSource' || statement.kind === 'dropSource'
   return isChange || ('orReplace' in statement && statement.orReplace) ? [statement.name] : []
 }
 
