@@ -253,6 +253,7 @@ describe('parseBrokerConfig', () => {
   it('prefers the finer unit if a setting is given in two units', () => {
     expect(configOf({ 'log.retention.hours': '2', 'log.retention.minutes': '3' }).logRetentionMs).toBe(180_000)
     expect(configOf({ 'log.retention.minutes': '3', 'log.retention.ms': '5' }).logRetentionMs).toBe(5)
+    expect(configOf({ 'log.retention.hours': '0', 'log.retention.ms': '5' }).logRetentionMs).toBe(5)
     expect(configOf({ 'log.retention.hours': '-1' }).logRetentionMs).toBe(-1)
     expect(configOf({ 'log.roll.hours': '2' }).logRollMs).toBe(7_200_000)
     expect(configOf({ 'log.roll.jitter.ms': '7', 'log.roll.jitter.hours': '1' }).logRollJitterMs).toBe(7)

@@ -291,8 +291,10 @@ function* checkLogs(resolved: ResolvedSettings, texts: SettingTexts): Generator<
     resolved.logDirs,
     (folder) => `log.dirs=${resolved.logDirs}: expected each directory once, not ${folder} twice`,
   )
-  for (const name of ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours']) {
-    if (Number(texts.get(name)) === 0 && texts.has(name)) yield `${name}=0: expected at least 1, or -1 for no limit`
+  // As in Kafka, only the finest unit that is set counts.
+  const retention = ['log.retention.ms', 'log.retention.minutes', 'log.retention.hours'].find((name) => texts.has(name))
+  if (retention !== undefined && Number(texts.get(retention)) === 0) {
+    yield `${retention}=0: expected at least 1, or -1 for no limit`
   }
   if (resolved.logRollMs < 1) yield `log.roll.ms=${resolved.logRollMs}: expected an integer of at least 1`
   if (resolved.logRollJitterMs < 0) {
