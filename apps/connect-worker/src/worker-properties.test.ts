@@ -29,6 +29,17 @@ it("keeps the variables of Confluent's image that apply to this worker", () => {
   })
 })
 
+it("needs only one broker with Debezium's variables", () => {
+  const env = { OTTLA_CONTAINER: '1', GROUP_ID: '1', CONFIG_STORAGE_TOPIC: 'configs', OFFSET_STORAGE_TOPIC: 'offsets' }
+  expect(complete({ ...env, CONNECT_OFFSET_STORAGE_REPLICATION_FACTOR: '2' })).toMatchObject({
+    'config.storage.topic': 'configs',
+    'config.storage.replication.factor': '-1',
+    'offset.storage.replication.factor': '2',
+    'status.storage.topic': 'connect-status',
+    'status.storage.replication.factor': '-1',
+  })
+})
+
 it("reads the unprefixed variables of Debezium's image only in a container", () => {
   expect(complete({ GROUP_ID: '1', OTTLA_CONTAINER: '1' })['group.id']).toBe('1')
   expect(complete({ GROUP_ID: '1' })).toMatchObject({

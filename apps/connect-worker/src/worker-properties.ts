@@ -14,7 +14,8 @@ import { defaultConverters, defaultGroup } from './default-settings.ts'
 /**
  * The variables that Debezium's image reads without a prefix. The names are too generic to read outside a container.
  */
-const UNPREFIXED = /^(BOOTSTRAP_SERVERS|GROUP_ID|(CONFIG|OFFSET|STATUS)_STORAGE_TOPIC|(KEY|VALUE)_CONVERTER)$/
+const UNPREFIXED =
+  /^(BOOTSTRAP_SERVERS|GROUP_ID|(CONFIG|OFFSET|STATUS)_STORAGE_TOPIC|(KEY|VALUE)_CONVERTER|OFFSET_FLUSH_(INTERVAL|TIMEOUT)_MS)$/
 
 /** Settings that are common in Compose files but have no effect, here or in Kafka 4. */
 const OBSOLETE = /^(internal\.(key|value)\.converter|zookeeper\.connect$|confluent\.)/
@@ -30,6 +31,13 @@ export function completeWorkerSettings({ settings, env, logger }: Omit<StartCont
     settings,
     unprefixed.map(([name, value]) => [name.toLowerCase().replaceAll('_', '.'), value!]),
   )
+  // Debezium's image runs on one broker, and needs no name for the status topic.
+  if (unprefixed.some(([name]) => name === 'CONFIG_STORAGE_TOPIC')) {
+    addDefaults(
+      settings,
+      Object.entries(defaultGroup).filter(([name]) => /\.(replication\.factor|topic)$/.test(name)),
+    )
+  }
   const { restHostName = defaultHost(env), restPort = '8083' } = takeOptions(settings, {
     restHostName: 'string',
     restPort: 'string',
