@@ -25,10 +25,13 @@ RUN pnpm install --frozen-lockfile --filter ottla --filter '{./apps/*}...' \
     done
 
 FROM ${NODE_IMAGE} AS runtime
-# tini forwards signals and reaps orphans. Health checks in existing compose files call curl and nc. GSSAPI needs MIT Kerberos.
+# tini forwards signals and reaps orphans. Health checks in existing compose files call curl, wget, nc, netstat and ps.
+# GSSAPI needs MIT Kerberos.
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends ca-certificates curl libgssapi-krb5-2 netcat-openbsd tini \
+ && apt-get install --yes --no-install-recommends ca-certificates curl libgssapi-krb5-2 net-tools netcat-openbsd procps tini wget \
  && rm -rf /var/lib/apt/lists/*
+COPY deploy/image /usr/share/ottla
+RUN sh /usr/share/ottla/runtime-layout.sh
 ENV PATH=/opt/ottla/node_modules/.bin:$PATH \
     OTTLA_CONTAINER=1 \
     OTTLA_METRICS_LISTEN=:9404
@@ -40,30 +43,35 @@ USER 1000:0
 ENTRYPOINT ["tini", "--"]
 
 FROM runtime AS connect
+ENV OTTLA_IMAGE_COMMAND=ottla-connect
 COPY --from=build /installed/connect-worker /opt/ottla
 EXPOSE 8083
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-connect", "health", "--ready"]
 CMD ["ottla-connect"]
 
 FROM runtime AS schema-registry
+ENV OTTLA_IMAGE_COMMAND=ottla-schema-registry
 COPY --from=build /installed/schema-registry /opt/ottla
 EXPOSE 8081
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-schema-registry", "health", "--ready"]
 CMD ["ottla-schema-registry"]
 
 FROM runtime AS rest-proxy
+ENV OTTLA_IMAGE_COMMAND=ottla-rest-proxy
 COPY --from=build /installed/rest-proxy /opt/ottla
 EXPOSE 8082
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-rest-proxy", "health", "--ready"]
 CMD ["ottla-rest-proxy"]
 
 FROM runtime AS sql
+ENV OTTLA_IMAGE_COMMAND=ottla-sql
 COPY --from=build /installed/sql-server /opt/ottla
 EXPOSE 8088
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-sql", "health", "--ready"]
 CMD ["ottla-sql"]
 
 FROM runtime AS console
+ENV OTTLA_IMAGE_COMMAND=ottla-console
 COPY --from=build /installed/console /opt/ottla
 EXPOSE 8080
 HEALTHCHECK --interval=10s --timeout=10s --start-period=2m CMD ["ottla-console", "health", "--ready"]
@@ -71,13 +79,13 @@ CMD ["ottla-console"]
 
 # Includes the ottla CLI, which provides Kafka's command-line tools.
 FROM runtime AS broker
+ENV OTTLA_IMAGE_COMMAND=ottla-broker
 COPY --from=build /installed/broker /opt/ottla
-COPY deploy/image/cub /usr/local/bin/
-COPY deploy/image/kafka-layout.sh /opt/ottla/
 USER 0
-RUN sh /opt/ottla/kafka-layout.sh
+RUN sh /usr/share/ottla/kafka-layout.sh 1000
 USER 1000:0
-ENV PATH=$PATH:/opt/kafka/bin
+ENV PATH=$PATH:/opt/kafka/bin \
+    KAFKA_HOME=/opt/kafka
 WORKDIR /opt/kafka
 VOLUME /var/lib/kafka/data
 EXPOSE 9092

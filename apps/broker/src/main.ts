@@ -1,5 +1,7 @@
 import { reportJvmVariables } from '@ottla/app-kit/jvm-variables'
 import { type App, runApp } from '@ottla/app-kit/run-app'
+import { formatProperties } from '@ottla/platform'
+import { createLogger } from '@ottla/platform/node'
 import { planBroker } from './environment/plan-broker.ts'
 import { readBrokerSettings } from './environment/read-settings.ts'
 import { runBroker } from './run-broker.ts'
@@ -12,6 +14,7 @@ const app: App = {
     'ottla-broker',
     'ottla-broker server.properties --override log.dirs=/var/lib/ottla',
     'KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://kafka.example:9092 ottla-broker',
+    'ottla-broker settings > server.properties',
   ],
   readSettings: readBrokerSettings,
   run: (given, env) =>
@@ -24,7 +27,14 @@ const app: App = {
     ),
 }
 
+/** Prints the completed settings, with their secrets, for tools that need a file. The broker's start logs any warnings. */
+const printSettings: App['run'] = async (given, env) => {
+  const { settings } = planBroker(given, { env, logger: createLogger({ level: 'silent' }) })
+  // Exiting here keeps this short run from writing the code cache of the server.
+  await new Promise(() => process.stdout.write(formatProperties(settings), () => process.exit()))
+}
+
 /** Entry point of `ottla-broker`. */
 export function main(args: readonly string[]): Promise<void> {
-  return runApp(app, args)
+  return args[0] === 'settings' ? runApp({ ...app, run: printSettings }, args.slice(1)) : runApp(app, args)
 }

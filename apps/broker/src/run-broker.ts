@@ -74,6 +74,8 @@ export interface BrokerPlan {
   readonly createSidecars?: (config: BrokerConfig, platform: Platform) => Sidecars
   /** Called when the log directories are locked and not yet opened. */
   readonly prepareStorage?: (config: BrokerConfig, platform: Platform) => Promise<StorageChoice>
+  /** Called when the broker serves requests, and before it reports that it is ready. Resolves to lines for the banner. */
+  readonly finishStart?: (broker: Broker, platform: Platform, stopSignal: AbortSignal) => Promise<string[]>
 }
 
 /**
@@ -90,7 +92,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
   }
   const locks: FolderLock[] = []
   try {
-    const { loaded, createSidecars, prepareStorage } = plan(logger)
+    const { loaded, createSidecars, prepareStorage, finishStart } = plan(logger)
     const config = checkConfig(loaded, logger)
     if (config === undefined) return
     pushAll(locks, lockFolders(config, logger))
@@ -136,6 +138,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const broker = await starting
     // A signal aborted the start, and its handler exits the process.
     if (broker === undefined) return
+    const planLines = (await finishStart?.(broker, platform, stop.signal)) ?? []
     if (monitoring !== undefined) monitoring.broker = broker
     const companionLines = await Promise.resolve(companions?.bannerLines() ?? []).catch(async (error: unknown) => {
       if (stop.signal.aborted) {
@@ -150,7 +153,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
     const threadLines = networkThreads > 0 ? [`threads       up to ${networkThreads} for the network`] : []
     // On a terminal this log line would only repeat the banner.
     if (!(process.stdout.isTTY && process.stderr.isTTY)) logger.info({ ...factsOf(broker), networkThreads }, 'started')
-    process.stdout.write(bannerOf(broker, config, monitoring, [...threadLines, ...companionLines]))
+    process.stdout.write(bannerOf(broker, config, monitoring, [...threadLines, ...companionLines, ...planLines]))
     if (node !== undefined) {
       // A rolling restart asks whether the broker is in sync, also if it has no metrics.
       node.serveMetrics(monitoring ?? { syncHealth: async () => broker.syncHealth })

@@ -2,6 +2,12 @@ import { singleNodeSettings } from '@ottla/broker'
 import { isLoopback, maxOf, splitList } from '@ottla/platform'
 import { listenersOf, PROTOCOL_MAP, protocolMapOf } from './listener-settings.ts'
 
+export const QUORUM_SETTINGS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
+
+export function namesQuorum(settings: ReadonlyMap<string, string>): boolean {
+  return QUORUM_SETTINGS.some((name) => settings.get(name)?.trim())
+}
+
 /** Returns the default settings of a single node, except for its listeners and log directory. */
 export function singleNodeDefaults(given: ReadonlyMap<string, string>): [string, string][] {
   const left = ['listeners', 'log.dirs', ...(given.has('broker.id') ? ['node.id'] : [])]

@@ -23,7 +23,8 @@ In containers, remove KAFKA_ZOOKEEPER_CONNECT, give each broker its own KAFKA_BR
 variables, with the ids and host names of all brokers:
   KAFKA_PROCESS_ROLES=broker,controller
   KAFKA_CONTROLLER_QUORUM_VOTERS=1@host1:9190,2@host2:9190,3@host3:9190
-If KAFKA_LISTENER_SECURITY_PROTOCOL_MAP is set, add CONTROLLER:PLAINTEXT to it.`
+If KAFKA_LISTENER_SECURITY_PROTOCOL_MAP is set, add CONTROLLER:PLAINTEXT to it. With Bitnami's variables, these names
+start with KAFKA_CFG_. With fewer than three brokers, also set KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR to their number.`
 
 export function namesZooKeeper(settings: Settings): boolean {
   const isMigrating = settings.get('zookeeper.metadata.migration.enable')?.trim().toLowerCase() === 'true'

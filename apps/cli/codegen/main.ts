@@ -6,6 +6,7 @@ import { cliPages } from './cli-page.ts'
 import { connectorPages, connectPage, mirrorPage } from './connect-page.ts'
 import { defaultsPage } from './defaults-page.ts'
 import { gapsPage } from './gaps-page.ts'
+import { imagesPage } from './images-page.ts'
 import { remoteStoragePage } from './remote-storage-page.ts'
 import { sqlSettingsPage } from './sql-settings-page.ts'
 import { streamsSettingsPage } from './streams-settings-page.ts'
@@ -19,6 +20,7 @@ export function main(root: string, args: readonly string[]): number {
     { path: 'docs/reference/connect-worker.md', content: connectPage() },
     ...connectorPages(),
     { path: 'docs/reference/gaps.md', content: gapsPage() },
+    { path: 'docs/reference/images.md', content: imagesPage() },
     { path: 'apps/cli/kafka.schema.json', content: `${JSON.stringify(fileJsonSchema(), null, 2)}\n` },
     { path: 'docs/reference/kafka-tools.md', content: toolsPage() },
     { path: 'docs/reference/mirror-maker.md', content: mirrorPage() },

@@ -106,6 +106,15 @@ export class Broker {
   }
 
   /**
+   * Creates a topic in the broker's own name, unless it exists.
+   * @internal
+   */
+  async createTopic(topic: Parameters<BrokerRole['topics']['create']>[0]): Promise<void> {
+    if (this.#broker === undefined) throw new Error('a node without the broker role cannot create topics')
+    await this.#broker.topics.create(topic)
+  }
+
+  /**
    * Shuts down cleanly: hands over leadership, completes pending requests, and closes the logs so that they need no
    * recovery. Idempotent.
    */

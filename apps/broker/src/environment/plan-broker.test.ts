@@ -1,6 +1,6 @@
 /** The environments in these tests follow the examples of apache/kafka, cp-kafka and bitnami/kafka. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { hostname, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { Broker, STANDARD_AUTHORIZER } from '@ottla/broker'
 import { connect, type SaslOptions } from '@ottla/client'
@@ -240,4 +240,57 @@ it('rejects a node of a cluster that names no quorum, instead of running it alon
   expect(() => plan('KAFKA_CONTROLLER_QUORUM_VOTER=1@a:9093,2@b:9093,3@c:9093')).toThrow(
     'controller.quorum.voter is not a setting',
   )
+})
+
+it.each([
+  ['/kafka', '', 'kafka/kafka-logs-4'],
+  ['/kafka/data', '', 'kafka/data/4'],
+  ['/bitnami/kafka', '', 'bitnami/kafka/data'],
+  ['/kafka/certs', '', 'var/lib/kafka/data'],
+  ['/kafka', `kafka/kafka-logs-${hostname()}`, `kafka/kafka-logs-${hostname()}`],
+  ['/kafka', 'var/lib/kafka/data', 'var/lib/kafka/data'],
+  ['/kafka/data', 'var/lib/kafka/data', 'var/lib/kafka/data'],
+])('chooses the log directory for a volume at %s (case %#)', (volume, withData, expected) => {
+  const mounts = ['/var/lib/kafka/data', volume].map((path) => `/dev/sda1 ${path} ext4 rw 0 0\n`).join('')
+  mount({ 'proc/self/mounts': mounts, [`${volume}/.keep`]: '' })
+  if (withData) mount({ [`${withData}/meta.properties`]: 'version=1\nnode.id=4' })
+  expect(plan('KAFKA_BROKER_ID=4').config.logDirs).toEqual([join(root, expected)])
+})
+
+it("takes the node id from Debezium's variable, unless 0.5.0 has written data as node 1", () => {
+  expect(plan('BROKER_ID=4').config.nodeId).toBe(4)
+  expect(plan('BROKER_ID=4\nOTTLA_CONTAINER=').config.nodeId).toBe(1)
+  mount({ 'var/lib/kafka/data/meta.properties': 'version=1\nnode.id=1' })
+  expect(plan('BROKER_ID=4').config.nodeId).toBe(1)
+})
+
+it("accepts Debezium's variables for KRaft, but keeps the replication of a node with roles of its own", () => {
+  const variables = 'NODE_ID=2\nKAFKA_CONTROLLER_QUORUM_VOTERS=2@kafka:9093\nADVERTISED_HOST_NAME=kafka'
+  expect(plan(variables).settings).toMatchObject({
+    'process.roles': 'broker,controller',
+    'advertised.listeners': 'PLAINTEXT://kafka:9092',
+    'offsets.topic.replication.factor': '1',
+  })
+  expect(plan(`${variables}\nKAFKA_PROCESS_ROLES=broker,controller`).config.offsetsTopicReplicationFactor).toBe(3)
+  expect(() => plan('NODE_ROLE=both')).toThrow('expected combined, broker or controller')
+})
+
+it.each([
+  'KAFKA_ZOOKEEPER_CONNECT=zookeeper:2181',
+  'KAFKA_PROCESS_ROLES=broker,controller\nKAFKA_CONTROLLER_QUORUM_VOTERS=1@a:9190,2@b:9190',
+])('listens on 9092 behind an advertised port, with %j', (mode) => {
+  const { settings } = plan(
+    `${mode}\nKAFKA_BROKER_ID=1\nKAFKA_ADVERTISED_HOST_NAME=laptop\nKAFKA_ADVERTISED_PORT=29092`,
+  )
+  expect(settings.listeners).toMatch(/^PLAINTEXT:\/\/:9092,/)
+  expect(settings['advertised.listeners']).toBe('PLAINTEXT://laptop:29092')
+})
+
+it.skipIf(process.platform === 'win32')("runs wurstmeister's commands, and rejects one that prints nothing", () => {
+  const listeners = 'KAFKA_ADVERTISED_LISTENERS=PLAINTEXT://_{HOSTNAME_COMMAND}:9092'
+  expect(plan(`${listeners}\nHOSTNAME_COMMAND=echo laptop\nRACK_COMMAND=echo west`).settings).toMatchObject({
+    'advertised.listeners': 'PLAINTEXT://laptop:9092',
+    'broker.rack': 'west',
+  })
+  expect(() => plan(`${listeners}\nHOSTNAME_COMMAND=true`)).toThrow('write the value into KAFKA_ADVERTISED_LISTENERS')
 })

@@ -1,34 +1,38 @@
-import { existsSync } from 'node:fs'
-import { join, resolve } from 'node:path'
 import { defaultHost, type Environment, isContainer } from '@ottla/app-kit/environment'
 import { addDefaults, type GivenSettings } from '@ottla/app-kit/given-settings'
 import { JAAS_PROPERTY, OAUTH_URLS_PROPERTY, readSystemProperties } from '@ottla/app-kit/jvm-variables'
 import { UsageError } from '@ottla/app-kit/user-errors'
-import { type Logger, splitList } from '@ottla/platform'
+import { withoutZooKeeper } from '@ottla/broker'
+import { splitList } from '@ottla/platform'
 import { parseSettings, withWarning } from '../broker-config.ts'
 import { listenersOf, protocolMapOf } from '../listener-settings.ts'
 import type { BrokerPlan } from '../run-broker.ts'
-import { completeListeners, singleNodeDefaults } from '../single-node.ts'
+import { completeListeners, namesQuorum, QUORUM_SETTINGS, singleNodeDefaults } from '../single-node.ts'
 import { dropZooKeeper, isZooKeeperMode, namesZooKeeper, requireSingleNode } from '../zookeeper-mode.ts'
 import { addBitnamiSecurity, isBitnami } from './bitnami.ts'
+import { createDeclaredTopics, readDeclaredTopics } from './declared-topics.ts'
+import { chooseLogDirectory, readStoredNodeId } from './log-directory.ts'
 import { prepareStorage } from './prepare-storage.ts'
+import { formatReadyLines } from './replaced-images.ts'
 import { readSecretFiles } from './secret-files.ts'
-
-export interface Surroundings {
-  readonly env: Environment
-  readonly logger: Logger
-  /** The root of the file system, for tests. */
-  readonly root?: string
-}
+import type { Surroundings } from './surroundings.ts'
+import { addUnprefixedVariables } from './unprefixed-variables.ts'
 
 type Settings = Map<string, string>
 
-const QUORUM_SETTINGS = ['controller.quorum.voters', 'controller.quorum.bootstrap.servers']
-
 /** Completes the settings with the same defaults as the start scripts of the Kafka Docker images. */
-export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Surroundings): BrokerPlan {
-  const settings = new Map(given.entries)
+export function planBroker(
+  given: GivenSettings,
+  surroundings: Surroundings,
+): BrokerPlan & { readonly settings: ReadonlyMap<string, string> } {
+  const { env, logger, root = '/' } = surroundings
+  const entries = new Map(given.entries)
+  if (isContainer(env) && given.file === undefined) addUnprefixedVariables(entries, surroundings)
+  const settings = new Map(entries)
   const wasZooKeeperMode = isZooKeeperMode(settings)
+  // advertised.port is a published port, behind which the broker still listens on 9092.
+  if (wasZooKeeperMode && settings.has('advertised.port') && !settings.has('advertised.listeners'))
+    addDefaults(settings, [['port', '9092']])
   const warning = namesZooKeeper(settings) ? dropZooKeeper(settings) : undefined
   const needsDefaults = given.file === undefined || wasZooKeeperMode
   requireQuorum(settings, given.file)
@@ -36,14 +40,14 @@ export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Su
   if (ofConfluent.length > 0) logger.info({ variables: ofConfluent }, 'variables of Confluent Server are ignored')
   const defaults = new Map(needsDefaults ? nodeDefaults(settings, env) : [])
   addDefaults(settings, defaults)
+  if (needsDefaults && isContainer(env)) translateHostAndPort(settings)
   const advertised = settings.get('advertised.listeners')
   const everywhere = advertised?.replace(/:\/\/(\[[^\]]*\]|[^:,]*):/g, '://0.0.0.0:')
   if (needsDefaults) {
     if (!settings.has('listeners') && advertised === undefined) addLocalListener(settings, env)
     completeListeners(settings, everywhere ?? `PLAINTEXT://${isContainer(env) ? '' : defaultHost(env)}:9092`)
   } else if (everywhere !== undefined) addDefaults(settings, [['listeners', everywhere]])
-  const logDirectory = settings.has('log.dir') ? undefined : defaultLogDirectory(given, env, root)
-  if (logDirectory !== undefined) addDefaults(settings, [['log.dirs', logDirectory]])
+  addLogDirectory(settings, given, surroundings)
   fixListenerPrefixes(settings)
   addDefaults(settings, readSecretFiles(env, root))
   addDefaults(
@@ -53,9 +57,15 @@ export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Su
   const users = isBitnami(env) ? addBitnamiSecurity(settings, env, root) : []
   const parsed = parseSettings(settings, (name) => defaults.has(name) && !given.entries.has(name))
   if (wasZooKeeperMode && parsed.config !== undefined) requireSingleNode(parsed.config, given.file)
+  const topics = readDeclaredTopics(env, logger)
   return {
-    loaded: { ...given, parsed: withWarning(parsed, warning), wasZooKeeperMode },
+    settings,
+    loaded: { ...given, entries, parsed: withWarning(parsed, warning), wasZooKeeperMode },
     prepareStorage: (config, platform) => prepareStorage({ config, platform, env, users }),
+    async finishStart(broker, platform, signal) {
+      if (broker.listeners.length > 0) await createDeclaredTopics(topics, broker, platform, signal)
+      return isContainer(env) ? formatReadyLines(broker.nodeId).map((line) => `for tools     ${line}`) : []
+    },
   }
 }
 
@@ -64,7 +74,7 @@ export function planBroker(given: GivenSettings, { env, logger, root = '/' }: Su
  * accept writes as a cluster of its own.
  */
 function requireQuorum(settings: Settings, file: string | undefined): void {
-  if (QUORUM_SETTINGS.some((name) => settings.get(name)?.trim())) return
+  if (namesQuorum(settings)) return
   const misspelt = [...settings.keys()].find(
     (name) => /^controllers?\.quorum\.(vot|boot)/.test(name) && !QUORUM_SETTINGS.includes(name),
   )
@@ -99,12 +109,31 @@ function addLocalListener(settings: Settings, env: Environment): void {
   if (isAlone && isContainer(env) && !isBitnami(env)) settings.set('advertised.listeners', 'PLAINTEXT://localhost:9092')
 }
 
-function defaultLogDirectory({ file }: GivenSettings, env: Environment, root: string): string | undefined {
-  if (isBitnami(env) && existsSync(join(root, 'bitnami'))) return join(root, 'bitnami/kafka/data')
-  if (!isContainer(env)) return file === undefined ? resolve('data') : undefined
-  // The default directories of apache/kafka exist in this container only if a volume is mounted there.
-  const mounted = ['tmp/kraft-combined-logs', 'tmp/kafka-logs'].find((path) => existsSync(join(root, path)))
-  return join(root, mounted ?? 'var/lib/kafka/data')
+/** Keeps `advertised.host.name` and its kin working in a compose file that has moved from ZooKeeper to a quorum. */
+function translateHostAndPort(settings: Settings): void {
+  const names = ['host.name', 'port', 'advertised.host.name', 'advertised.port']
+  if (!settings.has('advertised.host.name') && !settings.has('advertised.port')) return
+  if (settings.has('advertised.listeners') || !splitList(settings.get('process.roles')).includes('broker')) return
+  const translated = withoutZooKeeper(settings).settings
+  if (!listenersOf(translated).some(({ name }) => name === 'PLAINTEXT')) return
+  for (const name of ['listeners', 'advertised.listeners']) {
+    if (translated.has(name)) settings.set(name, translated.get(name)!)
+  }
+  for (const name of names) settings.delete(name)
+}
+
+function addLogDirectory(settings: Settings, given: GivenSettings, surroundings: Surroundings): void {
+  const nodeId = (settings.get('node.id') ?? settings.get('broker.id') ?? '1').trim()
+  const named = splitList(settings.get('log.dirs') ?? settings.get('log.dir'))[0]
+  const directory = named ?? chooseLogDirectory(nodeId, given.file !== undefined, surroundings)
+  if (directory === undefined) return
+  if (named === undefined) addDefaults(settings, [['log.dirs', directory]])
+  // Up to 0.5.0, a single node ignored an id in an unprefixed variable, so its data belongs to node 1.
+  const isUnprefixed = settings.has('broker.id') && !given.entries.has('broker.id')
+  if (isUnprefixed && nodeId !== '1' && !namesQuorum(settings) && readStoredNodeId(directory) === '1') {
+    surroundings.logger.warn({ ignoredId: nodeId, directory }, 'the broker keeps node id 1, to which its data belongs')
+    settings.set('broker.id', '1')
+  }
 }
 
 /**

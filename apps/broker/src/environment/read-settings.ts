@@ -7,7 +7,7 @@ import { BITNAMI_VARIABLE, bitnamiConfigFolders, isBitnami } from './bitnami.ts'
 import { SECRET_FILE_VARIABLE } from './secret-files.ts'
 
 /** Variables with the prefix `KAFKA_` that belong to another program or to an image, and not to `server.properties`. */
-const OTHER_VARIABLE = /^KAFKA_(CFG_.*|REST_.*|VERSION|HOME|CLUSTER_ID)$/
+const OTHER_VARIABLE = /^KAFKA_(CFG_.*|REST_.*|VERSION|HOME|CLUSTER_ID|BROKER|CREATE_TOPICS(_SEPARATOR)?)$/
 const excluded = new RegExp(
   [OTHER_VARIABLE, BITNAMI_VARIABLE, SECRET_FILE_VARIABLE].map(({ source }) => source).join('|'),
 )

@@ -141,6 +141,10 @@ export class BrokerRole {
     return this.#listeners?.open ?? []
   }
 
+  get topics(): Pick<Coordinators['topics'], 'create'> {
+    return this.#coordinators.topics
+  }
+
   get server() {
     return this.#listeners!.server
   }
