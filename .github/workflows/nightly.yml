@@ -49,3 +49,19 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
       # .ci/install installs Debian's packages only as root.
       - run: sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" npm run test:release -- "$SUITE" --base-image "$BASE_IMAGE"
+
+  # The release tier only replays the modules' steps. This job runs the modules themselves.
+  testcontainers:
+    strategy:
+      fail-fast: false
+      matrix:
+        language: [js, java, go, python]
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+      - run: docker build -f deploy/Dockerfile --target broker -t ottla/broker:8.0.0 .
+      - run: bash tools/end-to-end/run-testcontainers.sh ${{ matrix.language }}

@@ -1,11 +1,13 @@
 import { type Command, Option } from 'commander'
 import { endWithParent, isInSandbox, runInSandbox, sandboxObstacle } from '../cluster/sandbox.ts'
 import { chartRuns } from './chart-runs.ts'
+import { addComposeFilesCommand } from './compose-files/command.ts'
 import { composeRuns } from './compose-runs.ts'
 import { Hosts } from './hosts.ts'
 import { buildApps, buildImages, createWorkspaceImages, type Images, withBuiltImages } from './image.ts'
 import { imageRuns } from './image-runs.ts'
 import { isInstalled } from './run-tool.ts'
+import { testcontainersRuns } from './testcontainers-runs.ts'
 
 type Say = (line: string) => void
 
@@ -14,11 +16,13 @@ interface DeployFlags {
   readonly images?: true
 }
 
-const RUNS = { ...imageRuns, ...composeRuns, ...chartRuns }
+const RUNS = { ...imageRuns, ...composeRuns, ...testcontainersRuns, ...chartRuns }
 /** The environment variable that passes the mounted images into the sandbox. */
 const IMAGES_VARIABLE = 'OTTLA_END_TO_END_IMAGES'
 
 export function addDeployCommands(program: Command, say: Say, setExitCode: (code: number) => void): void {
+  addComposeFilesCommand(program, say, setExitCode)
+
   program
     .command('build-images')
     .description('build every target of deploy/Dockerfile with buildah')
@@ -46,6 +50,7 @@ async function findObstacle(names: readonly string[], { images }: DeployFlags): 
   const tools = [
     ...(includes(chartRuns) ? ['helm', 'openssl'] : []),
     ...(includes(composeRuns) ? ['docker-compose'] : []),
+    ...(includes(testcontainersRuns) ? ['kcat'] : []),
     ...(images ? ['buildah'] : []),
   ]
   const missing = tools.filter((tool) => !isInstalled(tool))

@@ -2,8 +2,8 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, mkdirSync, mkdtempSync, readFileSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { adopt, lastLines } from '@ottla/rig'
+import { dirname, join } from 'node:path'
+import { adopt, lastLines, runProgram } from '@ottla/rig'
 import type { Network } from '../cluster/network.ts'
 import type { Image, Mount } from './image.ts'
 
@@ -67,6 +67,26 @@ export class Container {
     return `${this.spec.hostname}:\n${lastLines(this.#output, 30)}`
   }
 
+  /** The last 64 KiB of the output. */
+  get log(): string {
+    return this.#output
+  }
+
+  get isRunning(): boolean {
+    return this.#child.exitCode === null && this.#child.signalCode === null
+  }
+
+  /** Runs a command in the namespaces of this container, where it also sees the processes. */
+  async enter(command: readonly string[]): Promise<{ code: number | null; output: string }> {
+    this.assertRunning()
+    const namespaces = ['--target', String(this.#findProcess()), '--mount', '--uts', '--net', '--pid']
+    const { code, stdout, stderr } = await runProgram('nsenter', [
+      ...namespaces,
+      ...wrapCommand({ ...this.spec, image: { ...this.spec.image, entrypoint: [] }, command }),
+    ])
+    return { code, output: `${stdout}${stderr}` }
+  }
+
   async exitCode(): Promise<number | null> {
     await this.#closed
     return this.#child.exitCode
@@ -104,8 +124,12 @@ export class Container {
   #signal(signal: NodeJS.Signals): void {
     this.assertRunning()
     // `unshare` does not forward signals to its only child.
+    process.kill(this.#findProcess(), signal)
+  }
+
+  #findProcess(): number {
     const { pid } = this.#child
-    process.kill(Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1'), 10), signal)
+    return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, 'latin1'), 10)
   }
 
   #failure(what: string): Error {
@@ -113,33 +137,39 @@ export class Container {
   }
 }
 
-function createStartScript({
-  image,
-  hostname,
-  command = image.command,
-  env,
-  mounts = [],
-  user,
-}: ContainerSpec): string {
+function wrapCommand({ image, hostname, command = image.command, env, user }: ContainerSpec): string[] {
+  const variables = Object.entries({ ...image.env, HOSTNAME: hostname, ...env }).map((entry) => entry.join('='))
+  return [
+    ...['chroot', ...(image.user === undefined ? [] : [`--userspec=${user ?? image.user}`]), image.root],
+    // Without capabilities, the root of a user namespace cannot undo a read-only mount.
+    ...(image.user === undefined ? ['setpriv', '--bounding-set=-all'] : []),
+    ...['/usr/bin/env', '-i', '-C', image.workingDirectory, ...variables, ...image.entrypoint, ...command],
+  ]
+}
+
+function createStartScript(spec: ContainerSpec): string {
+  const { image, hostname, mounts = [] } = spec
   const { root } = image
-  const machine: Mount[] = ['/dev', '/etc/hosts'].map((path) => ({ source: path, target: path }))
+  const devices = image.isWritable ? ['/dev/null', '/dev/zero', '/dev/random', '/dev/urandom'] : ['/dev']
+  const machine: Mount[] = [...devices, '/etc/hosts'].map((path) => ({ source: path, target: path }))
   const bind = ({ source, target, readOnly }: Mount) => {
     const path = join(root, target)
     const create = statSync(source).isDirectory() ? ['mkdir', '-p', path] : ['touch', path]
-    return [create, ['mount', '--rbind', source, path], ...(readOnly ? [['mount', '-o', 'remount,bind,ro', path]] : [])]
+    return [
+      ['mkdir', '-p', dirname(path)],
+      create,
+      ['mount', '--rbind', source, path],
+      ...(readOnly ? [['mount', '-o', 'remount,bind,ro', path]] : []),
+    ]
   }
   mkdirSync(join(root, 'proc'), { recursive: true })
-  const variables = Object.entries({ ...image.env, HOSTNAME: hostname, ...env }).map((entry) => entry.join('='))
   return [
     ['hostname', hostname],
-    ['mount', '--bind', root, root],
-    ['mount', '-t', 'proc', 'proc', join(root, 'proc')],
+    ['mount', '--rbind', root, root],
+    ['mount', '-t', 'proc', '-o', 'ro', 'proc', join(root, 'proc')],
     ...[...image.mounts, ...machine, ...mounts].flatMap(bind),
-    ['mount', '-o', 'remount,bind,ro', root],
-    [
-      ...['exec', 'chroot', ...(image.user === undefined ? [] : [`--userspec=${user ?? image.user}`]), root],
-      ...['/usr/bin/env', '-i', '-C', image.workingDirectory, ...variables, ...image.entrypoint, ...command],
-    ],
+    ...(image.isWritable ? [] : [['mount', '-o', 'remount,bind,ro', root]]),
+    ['exec', ...wrapCommand(spec)],
   ]
     .map((words) => words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(' '))
     .join('\n')

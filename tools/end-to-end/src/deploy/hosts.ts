@@ -33,6 +33,12 @@ export class Hosts {
     return place
   }
 
+  /** Gives names to the sandbox's own namespace, which stands for the machine that runs the containers. */
+  nameMachine(names: readonly string[]): void {
+    this.#names.set(CLIENTS, names)
+    this.#write()
+  }
+
   async remove(place: number): Promise<void> {
     this.#names.delete(place)
     this.#write()

@@ -26,6 +26,8 @@ export interface Mount {
 /** A container image: a root file system and the run configuration from its Dockerfile. */
 export interface Image {
   readonly root: string
+  /** Whether the root belongs to one container, which may change it. */
+  readonly isWritable?: boolean
   readonly mounts: readonly Mount[]
   /** The user as `uid:gid`. Undefined in a user namespace, which has only one user. */
   readonly user: string | undefined
@@ -102,11 +104,16 @@ export function createWorkspaceImages(): Images {
     [workspaceFolder(), '/opt/source'],
   ].map(([source, target]) => ({ source: source!, target: target!, readOnly: true }))
   const env = { PATH: '/opt/bin:/opt/node:/usr/bin:/bin', OTTLA_CONTAINER: '1', OTTLA_METRICS_LISTEN: ':9404' }
-  const shared = { root, mounts, env, user: undefined, workingDirectory: '/tmp', entrypoint: [] }
+  const shared = { root, mounts, user: undefined, workingDirectory: '/tmp', entrypoint: [] }
   return Object.fromEntries(
     TARGETS.filter((target) => target !== 'platform').map((target) => [
       target,
-      { ...shared, command: [`ottla-${target}`], healthCheck: [`ottla-${target}`, 'health', '--ready'] },
+      {
+        ...shared,
+        env: { ...env, OTTLA_IMAGE_COMMAND: `ottla-${target}` },
+        command: [`ottla-${target}`],
+        healthCheck: [`ottla-${target}`, 'health', '--ready'],
+      },
     ]),
   )
 }

@@ -89,7 +89,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     ),
   },
   { name: 'platforms', steps: ['node tools/workspace/try-platform.mjs here macos wine arm64'] },
-  { name: 'deploy', steps: endToEnd('deploy') },
+  { name: 'deploy', steps: endToEnd('deploy', 'compose-files tools/end-to-end/compose-files') },
   { name: 'images', steps: endToEnd('build-images --base "$INPUT"', 'deploy --images'), needs: 'base-image' },
   { name: 'soak', steps: endToEnd('soak --minutes 20') },
   {
