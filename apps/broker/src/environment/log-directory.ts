@@ -29,9 +29,9 @@ export function chooseLogDirectory(nodeId: string, hasFile: boolean, surrounding
     const withData = [standard, expand(directory), expand(original ?? directory)].find(hasData)
     const chosen = withData ?? (isWritable(expand(volume)) ? expand(directory) : standard)
     if (chosen !== standard) return chosen
-    const remedy = withData
-      ? `stop the broker, and move the contents of ${standard} to ${expand(directory)}`
-      : 'make the volume writable, or add user: root to the service'
+    // By the time that somebody reads this, the standard directory has data in either case.
+    const access = isWritable(expand(volume)) ? '' : ' make the volume writable or add user: root to the service,'
+    const remedy = `stop the broker,${access} and move the contents of ${standard} to ${expand(directory)}`
     logger.warn({ volume, logDirectory: standard, remedy }, 'the data is not stored on this volume')
   }
   return standard

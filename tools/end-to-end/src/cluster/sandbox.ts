@@ -48,8 +48,11 @@ export async function runInSandbox(args: readonly string[], { asRealRoot = false
     stdio: ['pipe', 'inherit', 'inherit'],
   })
   adopt(child)
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 }))
+  const remove = () => rmSync(folder, { recursive: true, force: true, maxRetries: 10 })
+  process.once('exit', remove)
   const [code] = await once(child, 'exit')
+  process.off('exit', remove)
+  remove()
   return code ?? 1
 }
 

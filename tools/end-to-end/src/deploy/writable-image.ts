@@ -50,6 +50,9 @@ async function mountOverlay(lower: string, target: string, ownDirectories: reado
   const upper = createVolume()
   chmodSync(upper, 0o755)
   for (const name of ownDirectories) mkdirSync(join(upper, name), { recursive: true })
-  const options = `lowerdir=${lower},upperdir=${upper},workdir=${createVolume()}`
+  const work = createVolume()
+  const options = `lowerdir=${lower},upperdir=${upper},workdir=${work}`
   await runTool('mount', ['-t', 'overlay', 'overlay', '-o', options, target])
+  // The kernel creates this directory with mode 0, so an ordinary user could not remove it afterwards.
+  chmodSync(join(work, 'work'), 0o700)
 }
