@@ -11,7 +11,7 @@ export interface Route {
   readonly address: string
 }
 
-export interface ClusterListing {
+interface ClusterListing {
   readonly brokers: readonly { readonly id: number; readonly name: string }[]
   readonly topics: readonly { readonly topic: string; readonly partitions: readonly unknown[] }[]
 }

@@ -14,6 +14,8 @@ import { createWritableImage } from '../writable-image.ts'
 import { isBroker, NotJudged, readVariable, type Service } from './services.ts'
 
 const STEP_RESTARTS = 2
+/** Brokers that share a ZooKeeper exit within this time. Their advice explains more than a step that failed meanwhile. */
+const OTHER_BROKERS_MS = 20_000
 const HEALTH_INTERVAL_MS = 1_000
 /** The command line of a process that only keeps a finished step's container running. */
 const IDLE = '^(tail -[fF] /dev/null|sleep (infinity|[0-9]{4,}))$'
@@ -163,7 +165,11 @@ export class Project {
       const container = this.containers.get(service)!
       if (container.isRunning) return (await container.enter(['pgrep', '-f', IDLE])).code === 0
       if ((await container.exitCode()) === 0) return true
-      if (restarts-- === 0) throw new Error(`${service.name} failed:\n${lastLines(container.log, 5)}`)
+      if (restarts-- === 0) {
+        if (this.services.filter(isBroker).length > 1) await delay(OTHER_BROKERS_MS)
+        this.assertServersRun()
+        throw new Error(`${service.name} failed:\n${lastLines(container.log, 5)}`)
+      }
       this.containers.set(service, new Container(container.spec))
       return false
     })
