@@ -1,5 +1,5 @@
 import type { AppendOutcome, CoordinatorLog } from '@ottla/coordinator'
-import type { Clock } from '@ottla/platform'
+import { type Clock, noteSituation } from '@ottla/platform'
 import type { SeededRandom, World } from '@ottla/platform/simulated'
 import type { ErrorName } from '@ottla/protocol'
 import { BatchCursor, type BatchView, NO_PRODUCER_ID, RecordBatchBuilder } from '@ottla/protocol/record'
@@ -49,6 +49,8 @@ export class FaultyLog {
   #batches: Uint8Array[] = []
   #endOffset = 0
   #leader = 0
+  /** Whether a coordinator has read a part of the log, but not yet its end. */
+  #isLoading = false
   readonly #underWay = new Set<Append>()
 
   constructor(world: World, random: SeededRandom) {
@@ -82,6 +84,7 @@ export class FaultyLog {
         await clock.sleep(this.#random.between(this.conditions.readMs))
         if (this.#random.chance(this.conditions.readFails)) throw new Error('the log cannot be read')
         lent = this.#read(offset)
+        if (leader === this.#leader) this.#isLoading = lent !== undefined
         return lent === undefined ? [] : [lent]
       },
     }
@@ -97,11 +100,15 @@ export class FaultyLog {
     this.#underWay.clear()
   }
 
-  /** Compacts the log: keeps only the last record of each key, and randomly also removes tombstones. */
+  /**
+   * Compacts the log: keeps only the last record of each key, and randomly also removes tombstones. A real cleaner keeps
+   * a tombstone for `delete.retention.ms` after it has removed the value, so a load that read the value also reads it.
+   */
   compact(): void {
     const lastOffsets = new Map<string, number>()
     for (const { key, offset } of this.#records()) lastOffsets.set(key, offset)
-    const dropsTombstones = this.#random.chance(0.5)
+    const dropsTombstones = this.#random.chance(0.5) && !this.#isLoading
+    noteSituation('log-is-compacted-during-load', this.#isLoading)
     const kept: Uint8Array[] = []
     for (const bytes of this.#batches) {
       const view = viewOf(bytes)
