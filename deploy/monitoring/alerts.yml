@@ -37,6 +37,20 @@ groups:
         annotations:
           summary: "Partitions reject acks=all writes because too few replicas are in sync."
           runbook: docs/broker/runbooks.md#ottlaunderminisr
+      - alert: OttlaSteppedAside
+        expr: "kafka_server_stepped_aside > 0"
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "This broker is half broken, and the others have taken over its partitions."
+          runbook: docs/broker/runbooks.md#ottlasteppedaside
+      - alert: OttlaCannotStepAside
+        expr: "kafka_server_cannot_step_aside > 0"
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "This broker is half broken, but keeps its partitions, because no other broker can safely take over."
+          runbook: docs/broker/runbooks.md#ottlacannotstepaside
       - alert: OttlaUnderReplicated
         expr: "kafka_server_under_replicated_partitions - kafka_server_reassigning_partitions > 0"
         for: 10m

@@ -58,7 +58,32 @@ const alerts: Readonly<Record<string, Alert>> = {
     summary: 'Partitions reject acks=all writes because too few replicas are in sync.',
     steps: [
       'Find them with `kafka_cluster_partition_under_min_isr == 1`.',
-      'Start the missing brokers, and stop no other broker until the alert ends.',
+      'Run `ottla cluster health`. If it names a faulty broker, follow [its runbook](#ottlacannotstepaside).',
+      'Start the brokers that are down. If the missing replicas are running, check that they can reach the leader: their logs say `fetching from a leader failed`.',
+      'Stop no healthy broker until the alert ends.',
+    ],
+  },
+  OttlaSteppedAside: {
+    query: 'kafka_server_stepped_aside > 0',
+    during: '1m',
+    severity: 'warning',
+    summary: 'This broker is half broken, and the others have taken over its partitions.',
+    steps: [
+      'If the `fault` label is `writes-fail` or `metadata-storage`, add space to its disk, or lower the retention of its largest topics.',
+      'If it is `unreachable`, repair the route from the other brokers to its inter-broker listener, or the certificate of that listener.',
+      'If it is `cut-off`, repair its route to the controllers.',
+      'The broker [returns by itself](half-broken.md). Stop no other broker until then.',
+    ],
+  },
+  OttlaCannotStepAside: {
+    query: 'kafka_server_cannot_step_aside > 0',
+    during: '1m',
+    severity: 'critical',
+    summary: 'This broker is half broken, but keeps its partitions, because no other broker can safely take over.',
+    steps: [
+      '`ottla cluster health` names the fault, and a partition that prevents the handover.',
+      'Start the brokers that are down, and repair this one as for [OttlaSteppedAside](#ottlasteppedaside). That loses nothing.',
+      'If you cannot wait, stop this broker. Its partitions without another complete replica go offline, and records that only it has, such as those written with acks=1, are lost.',
     ],
   },
   OttlaUnderReplicated: {
@@ -144,7 +169,7 @@ const alerts: Readonly<Record<string, Alert>> = {
     severity: 'critical',
     summary: 'A broker rejects writes because it cannot store them, usually because a disk is full.',
     steps: [
-      '`ottla cluster health` names the log directory and the cause. The probes still pass, because the broker serves reads.',
+      '`ottla cluster health` names the log directory and the cause. The probes still pass, unless the broker has [stepped aside](half-broken.md).',
       'If the disk is full, add space, or find the largest topics with `ottla log-dirs --by topic` and lower their retention, which deletes records. Writes resume without a restart.',
       'If the directory has failed, follow [the disk failure procedure](disks.md#when-a-disk-fails).',
     ],

@@ -6,6 +6,7 @@ import { flushMetrics, truncationMetrics } from '@ottla/storage'
 import { auditMetrics } from '../src/audit/audit-metrics.ts'
 import { authenticationMetrics } from '../src/authentication/authentication-metrics.ts'
 import { shareMetrics } from '../src/coordinator/share-metrics.ts'
+import { faultMetrics } from '../src/faults/broker-fault.ts'
 import { listenerMetrics, requestPhaseMetrics } from '../src/instruments/request-metrics.ts'
 import { absentMetrics } from '../src/jmx/absent-metrics.ts'
 import { linkMetrics } from '../src/links/copy/link-metrics.ts'
@@ -55,6 +56,7 @@ const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
     { nodeStateMetric },
     nodeMetrics,
     diskUsageMetrics,
+    faultMetrics,
     flushMetrics,
     truncationMetrics,
     processMetrics,

@@ -186,6 +186,11 @@ export class Cluster {
     return abortable(nodeId === 'any' ? this.#anyConnection(purpose) : this.#connectionTo(nodeId, purpose), signal)
   }
 
+  /** Returns a connection to an address that the metadata need not list, such as that of a fenced broker. */
+  connectionAt(host: string, port: number, purpose: ConnectionPurpose): Promise<Connection> {
+    return this.#pool.get(host, port, purpose)
+  }
+
   /** Synchronously returns the connection to a broker if one is already open. */
   openedConnection(nodeId: number, purpose: ConnectionPurpose): Connection | undefined {
     const broker = this.metadata.brokers.get(nodeId)

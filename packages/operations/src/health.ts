@@ -2,6 +2,7 @@ import { type Admin, type Client, QuorumAdmin, type QuorumDescription } from '@o
 import { ConnectionError } from '@ottla/client/connection'
 import { KafkaError } from '@ottla/protocol'
 import { metadataApi } from '@ottla/protocol/messages'
+import { findBrokerFaults } from './broker-faults.ts'
 import { liveBrokerIds } from './brokers.ts'
 import { namePartitions } from './gaps.ts'
 import { unhealthyPartitions } from './topics.ts'
@@ -12,6 +13,7 @@ export interface HealthFinding {
     | 'no controller'
     | 'controller down'
     | 'broker down'
+    | 'broker faulty'
     | 'broker unreachable'
     | 'disk failed'
     | 'disk full'
@@ -46,16 +48,18 @@ export async function checkHealth(client: Client) {
   const [topics, brokerIds] = await Promise.all([admin.topics.list(), liveBrokerIds(admin)])
   const partitions = unhealthyPartitions(topics)
   const belowMinimum = await checkMinIsr(admin, partitions)
-  const [controllers, storage] = await Promise.all([
+  const [controllers, storage, faults] = await Promise.all([
     checkControllers(client, brokerIds),
     admin.logDirs.describe(brokerIds, []),
+    findBrokerFaults(client),
   ])
   const assigned = new Set(topics.flatMap((topic) => topic.partitions.flatMap(({ replicas }) => replicas)))
   const down = [...assigned]
-    .filter((id) => !brokerIds.includes(id))
+    .filter((id) => !brokerIds.includes(id) && !faults.has(id))
     .sort((one, other) => one - other)
     .map((node): HealthFinding => ({ problem: 'broker down', node, detail: `broker ${node} is down or fenced` }))
-  const findings = [...controllers, ...down, ...checkStorage(storage), ...belowMinimum]
+  const faulty = [...faults].map(([node, detail]): HealthFinding => ({ problem: 'broker faulty', node, detail }))
+  const findings = [...controllers, ...faulty, ...down, ...checkStorage(storage), ...belowMinimum]
   return { status: healthStatus(findings, partitions.length), findings, partitions }
 }
 

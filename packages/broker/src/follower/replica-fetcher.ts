@@ -47,6 +47,8 @@ export interface ReplicaFetcherOptions {
  * per partition.
  */
 export class ReplicaFetcher {
+  /** The monotonic time of the leader's last response, or of this fetcher's start. */
+  lastResponseMs: number
   readonly #options: ReplicaFetcherOptions
   readonly #session: FollowerSession
   readonly #warningLogger: Logger
@@ -60,7 +62,12 @@ export class ReplicaFetcher {
     this.#options = options
     this.#session = new FollowerSession(options.config.replicaFetchMaxBytes)
     this.#warningLogger = rateLimited(options.logger, options.clock, WARNING_INTERVAL_MS)
+    this.lastResponseMs = options.clock.monotonicMs()
     void this.#run()
+  }
+
+  get leaderId(): number {
+    return this.#options.leaderId
   }
 
   get partitionCount(): number {
@@ -170,6 +177,7 @@ export class ReplicaFetcher {
       },
       { timeoutMs: config.replicaSocketTimeoutMs },
     )
+    this.lastResponseMs = this.#options.clock.monotonicMs()
     const errorName = errorNameOf(response.errorCode)
     if (errorName !== 'NONE') {
       this.#session.restart()
@@ -400,6 +408,7 @@ export class ReplicaFetcher {
     const { errorName, errorMessage } = appended
     if (followed.isStopped) return
     if (errorName !== 'NONE') {
+      if (errorName === 'KAFKA_STORAGE_ERROR') partition.noteFailedWrite(errorMessage ?? errorName)
       this.#retryLater(followed, errorName, errorMessage)
       return
     }

@@ -61,6 +61,14 @@ export class ReplicaFetchers implements Followers {
     return this.#followed.get(partition)?.followed.lag
   }
 
+  /** Returns the leaders of the fetchers that have had no response for the given time. */
+  findQuietLeaders(quietMs: number): number[] {
+    const sinceMs = this.#options.clock.monotonicMs() - quietMs
+    return [...this.#fetchers.values()]
+      .filter(({ lastResponseMs }) => lastResponseMs < sinceMs)
+      .map(({ leaderId }) => leaderId)
+  }
+
   follow(partition: Partition): void {
     const { config } = this.#options
     const { leaderId } = partition

@@ -8,6 +8,7 @@ import type { WatchIdle } from '../replica/idle-partitions.ts'
 import { DEBUGGING_REPLICA_ID, type Reader } from '../replica/reader.ts'
 import type { FetchFromReplicas, FetchResult } from '../replica/replicas.ts'
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
+import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { RequestContext } from '../server/context.ts'
 import { defineHandler } from '../server/handler.ts'
 import { MEMORY_BACKOFF_MS, RESPONSE_BYTES_MAX } from './admin/response-size.ts'
@@ -25,6 +26,8 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
 
   handle(request, context) {
     const reader = readerOf(request, context)
+    if (reader.kind === 'follower' && context.access.rights.sees('CLUSTER_ACTION', 'CLUSTER', CLUSTER_NAME))
+      context.access.cluster('CLUSTER_ACTION').faults?.noteFollowerFetch(reader.brokerId)
     const fetch = beginSession(request, context)
     if (typeof fetch === 'string') return { errorCode: errorCodes[fetch] }
     const requested = fetch.partitions.map((partition) => resolvePartition(partition, request, context))

@@ -1,6 +1,8 @@
 import { endpointOf, liveEndpoint } from '@ottla/metadata'
-import { errorCodes } from '@ottla/protocol'
+import { asExtension, errorCodes, hasExtension } from '@ottla/protocol'
 import { type DescribeClusterRequest, type DescribeClusterResponse, describeClusterApi } from '@ottla/protocol/messages'
+import { brokerFaultQuery, brokerFaultReport } from '@ottla/protocol/records'
+import { describeFault } from '../faults/broker-fault.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { NodeContext } from '../server/context.ts'
 import { defineNodeHandler } from '../server/handler.ts'
@@ -23,7 +25,10 @@ export const handler = defineNodeHandler<DescribeClusterRequest, DescribeCluster
     if (listener === 'controller') access.cluster('ALTER')
     const endpointType = listener === 'broker' ? EndpointType.BROKER : EndpointType.CONTROLLER
     if (request.endpointType !== endpointType) return wrongEndpoint(request.endpointType, context)
+    const fault = hasExtension(brokerFaultQuery, request) ? access.cluster('DESCRIBE').faults?.fault() : undefined
+    const message = fault && `broker ${broker.brokerId} ${describeFault(fault)}`
     return {
+      ...(message && { unknownTags: asExtension(brokerFaultReport, { message }) }),
       endpointType,
       clusterId: broker.clusterId,
       ...(listener === 'broker' ? describeBrokers(request, context) : describeControllers(context)),

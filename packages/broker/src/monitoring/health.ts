@@ -1,4 +1,5 @@
 import type { MetadataImage } from '@ottla/metadata'
+import { type BrokerFault, describeFault } from '../faults/broker-fault.ts'
 import { NodeState } from './node-metrics.ts'
 
 export interface Health {
@@ -15,17 +16,19 @@ export interface NodeFacts {
   readonly knowsController: boolean
   /** The reason, if the metadata log cannot be written or a log directory hangs. */
   readonly storageFailure?: string | undefined
+  readonly fault?: BrokerFault | undefined
 }
 
 /**
  * Computes readiness. A broker is ready while it is unfenced, even without a controller, because it still serves its
  * partitions. A controller-only node is ready while it knows the quorum leader. No node is ready while it cannot store
- * metadata.
+ * metadata, or has stepped aside.
  */
-export function healthOf({ state, brokerId, image, knowsController, storageFailure }: NodeFacts): Health {
+export function healthOf({ state, brokerId, image, knowsController, storageFailure, fault }: NodeFacts): Health {
   const reasons: string[] = []
   if (state !== NodeState.RUNNING) reasons.push('the node is stopping')
   if (storageFailure !== undefined) reasons.push(storageFailure)
+  else if (fault !== undefined && fault.obstacle === undefined) reasons.push(`the broker ${describeFault(fault)}`)
   if (brokerId === undefined && !knowsController) reasons.push('the quorum has no known leader')
   if (brokerId !== undefined && image.brokers.get(brokerId)?.isFenced !== false) reasons.push('the broker is fenced')
   return { isReady: reasons.length === 0, reasons }

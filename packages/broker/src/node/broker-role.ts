@@ -43,7 +43,7 @@ import { warnOfSettings } from '../setting-warnings.ts'
 import type { TieredStorage } from '../tiered/tiered-storage.ts'
 import type { Cluster } from './cluster.ts'
 import { DynamicListeners } from './dynamic-listeners.ts'
-import { suspendWithoutStorage } from './metadata-storage-guards.ts'
+import { type FaultWatch, watchFaults } from './fault-watch.ts'
 import { NodeListeners, type OpenListener } from './node-listeners.ts'
 import { withFollowerBuffer } from './node-network.ts'
 import type { NodeParts } from './node-parts.ts'
@@ -58,6 +58,7 @@ export class BrokerRole {
   readonly #replicas: LocalReplicas
   readonly #fetchers: ReplicaFetchers
   readonly #isrChanges: IsrChanges
+  readonly #faults: FaultWatch
   readonly #schemaTopics = new ValidatedTopics()
   readonly #links: LinkHost = new LinkHost(() => ({
     platform: loggingAs('kafka.server.ClusterLink', this.#parts.options.platform),
@@ -131,6 +132,13 @@ export class BrokerRole {
       lagMaxMs: options.config.replicaLagTimeMaxMs,
       counters,
       partitions: () => this.#replicas.partitions(),
+    })
+    this.#faults = watchFaults(parts, cluster, {
+      replicas: this.#replicas,
+      fetchers: this.#fetchers,
+      isrChanges: this.#isrChanges,
+      server: () => this.server,
+      registration: () => this.#registration!,
     })
     const slotCount = options.config.maxIncrementalFetchSessionCacheSlots
     this.#fetchSessions = new FetchSessions({ slotCount, clock, random })
@@ -223,7 +231,7 @@ export class BrokerRole {
         stop: async () => this.#tiered?.stop(),
       },
       this.#links.part,
-      this.#suspension(),
+      this.#faults,
       ...(this.#parts.audit?.topicParts(() => ({
         controller: this.#cluster.controller,
         metadata: this.#cluster.metadata,
@@ -271,22 +279,6 @@ export class BrokerRole {
   /** Reports a log's new directory to the controller after a move. */
   logMoved(): void {
     this.#directoryReporter?.check(this.#cluster.metadata.image)
-  }
-
-  #suspension(): Part {
-    let endWatch = () => {}
-    const start = async () => {
-      const { monitor, options } = this.#parts
-      endWatch = suspendWithoutStorage({
-        storage: monitor.metadataStorage,
-        cluster: this.#cluster,
-        logger: options.platform.logger,
-        brokerId: this.#config.nodeId,
-        server: this.server,
-        registration: this.#registration!,
-      })
-    }
-    return { name: 'suspension', start, stop: async () => endWatch() }
   }
 
   async #openTieredStorage(): Promise<void> {
@@ -553,6 +545,7 @@ export class BrokerRole {
       controller,
       quorum: undefined,
       links: this.#links,
+      faults: this.#faults,
       replicas: this.#replicas,
       groups,
       shares: this.#coordinators.shares,

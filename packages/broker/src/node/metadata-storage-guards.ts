@@ -1,16 +1,9 @@
-import type { BrokerLifecycle, MetadataStorage } from '@ottla/controller'
-import { type Logger, noteSituation, type Part } from '@ottla/platform'
+import type { MetadataStorage } from '@ottla/controller'
+import type { Part } from '@ottla/platform'
 import { type LogManager, replaceFile, StorageError, storageErrorOf } from '@ottla/storage'
-import type { SocketServer } from '../server/socket-server.ts'
-import type { Cluster } from './cluster.ts'
 
 /** How long a start tolerates a full disk, in case another process is about to delete a file. */
 const START_GRACE_MS = 10_000
-/**
- * How long writes to the metadata log must keep failing before the broker is suspended. A single failed write must not
- * move all its partition leaderships.
- */
-const SUSPEND_AFTER_MS = 2_000
 const PROBE_INTERVAL_MS = 1_000
 const PROBE_FILE = '.space-probe'
 
@@ -24,50 +17,6 @@ export function abortStartWithoutStorage(storage: MetadataStorage, start: AbortC
     const message = `the node cannot start, because it cannot store the metadata log: ${told}`
     start.abort(new StorageError(cause instanceof StorageError ? cause.kind : 'io', message, { cause }))
   })
-}
-
-export interface SuspensionOptions {
-  readonly storage: MetadataStorage
-  readonly cluster: Pick<Cluster, 'metadata' | 'isOnlyVoter'>
-  readonly logger: Logger
-  readonly brokerId: number
-  readonly server: Pick<SocketServer, 'suspend' | 'resume'>
-  readonly registration: Pick<BrokerLifecycle, 'setFenced'>
-}
-
-/**
- * Suspends a broker that cannot store metadata. Its stale metadata image would keep naming it as leader and
- * coordinator, so it closes its connections and asks to be fenced. To clients and other brokers it is down. Retention
- * keeps running and may free space.
- *
- * The broker resumes once its own image shows it as fenced, because that image no longer names it as the leader of
- * partitions that have moved. Returns the function that stops watching.
- */
-export function suspendWithoutStorage(options: SuspensionOptions): () => void {
-  const { storage, cluster, logger, brokerId, server, registration } = options
-  const { metadata } = cluster
-  let isSuspended = false
-  const suspend = (error: Error) => {
-    if (isSuspended || cluster.isOnlyVoter) return
-    noteSituation('broker-cannot-store-metadata')
-    isSuspended = true
-    logger.error({ error }, 'the broker cannot store metadata; it serves no clients until it can')
-    server.suspend('the broker cannot store metadata')
-    registration.setFenced(true)
-  }
-  const resumeIfCurrent = () => {
-    if (!isSuspended || storage.failure !== undefined || metadata.image.brokers.get(brokerId)?.isFenced !== true) return
-    isSuspended = false
-    logger.info({}, 'the broker can store metadata again and serves clients')
-    server.resume()
-    registration.setFenced(false)
-  }
-  const endStorageWatch = storage.watch(SUSPEND_AFTER_MS, suspend, resumeIfCurrent)
-  const endImageWatch = metadata.onMoved(resumeIfCurrent)
-  return () => {
-    endStorageWatch()
-    endImageWatch()
-  }
 }
 
 /**

@@ -4,6 +4,7 @@ import { ClientQuotas, windowsOf } from '@ottla/metadata/quota'
 import type { Part } from '@ottla/platform'
 import type { LogManager } from '@ottla/storage'
 import type { BrokerServices } from '../access/broker-services.ts'
+import type { BrokerFault } from '../faults/broker-fault.ts'
 import { LogLevels, loggingAs } from '../instruments/log-levels.ts'
 import { observeTable } from '../instruments/read-metric.ts'
 import { sampler } from '../instruments/sampler.ts'
@@ -36,6 +37,7 @@ export class NodeMonitor {
   readonly isDetailed: boolean
   readonly topics: TopicMeter | undefined
   readonly metadataStorage: MetadataStorage
+  faults: { readonly fault: BrokerFault | undefined } | undefined
   readonly #options: BrokerOptions
   readonly #requestLog: RequestLog
   #state: number = NodeState.STARTING
@@ -71,6 +73,7 @@ export class NodeMonitor {
       brokerId: processRoles.includes('broker') ? nodeId : undefined,
       image: this.#cluster?.metadata.image ?? EMPTY_IMAGE,
       knowsController: this.#cluster?.knowsController ?? false,
+      fault: this.faults?.fault,
       storageFailure:
         this.metadataStorage.reason ??
         (this.#logs?.stalledDirectories.size ? 'a log directory does not respond' : undefined),

@@ -33,6 +33,7 @@ type Answer = { readonly errorName: ErrorName; readonly partitionEpoch: number }
  */
 export class IsrChanges implements InSyncReplicas {
   readonly lagMaxMs: number
+  isHandingOver = false
   readonly #options: IsrChangesOptions
   readonly #warningLogger: Logger
   readonly #waiting = new Map<IsrProposer, IsrProposal>()

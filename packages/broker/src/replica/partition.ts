@@ -50,10 +50,20 @@ export interface PartitionSettings {
   readonly remoteLogRestoreTakeover?: boolean
 }
 
+/** A series of writes that failed at one log end offset. */
+interface FailedWrites {
+  readonly message: string
+  readonly firstMs: number
+  readonly lastMs: number
+  readonly logEndOffset: number
+}
+
 /** A leader's access to broker state and to ISR changes. */
 export interface InSyncReplicas extends BrokerStates {
   /** The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`). */
   readonly lagMaxMs: number
+  /** Whether this broker has asked to be fenced, so that it may lose its leaderships at any moment. */
+  readonly isHandingOver?: boolean
   /**
    * Sends a proposed ISR change to the controller. If it succeeds, the new ISR arrives in a metadata update. If it
    * fails, `onProposalRejected` is called.
@@ -84,7 +94,9 @@ export class Partition {
   #settings: PartitionSettings
   /** Only `#onEvent` changes it. */
   #role: ReplicaRole = { name: 'follower', isCopyCaughtUp: false }
-  #failedWrite: { readonly message: string; readonly atMs: number; readonly logEndOffset: number } | undefined
+  #failedWrites: FailedWrites | undefined
+  /** The end of the records whose producers did not wait for this leader's followers. */
+  #earlyAckEndOffset = 0
   /** Fetches that wait for the high watermark or the last stable offset to advance. */
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
@@ -167,8 +179,7 @@ export class Partition {
 
   /**
    * The remaining time before a leader that has resigned starts to follow. If it fetched immediately, it would rejoin
-   * the ISR before the next write. If it then failed to store that write, it would block acks=all for all of
-   * `replica.lag.time.max.ms`.
+   * the ISR before the next write. If it then failed to store that write, it would block acks=all again.
    */
   get backoffRemainingMs(): number {
     return Math.max(0, this.#backoffUntilMs - this.#clock.monotonicMs())
@@ -277,7 +288,11 @@ export class Partition {
           if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
           if (result.errorName !== 'NONE') return resolve(result)
           if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
-          resolve(acks === -1 ? this.#whenReplicated(result, timeoutMs) : result)
+          // The next leader must have every record that is acknowledged during a handover.
+          if (acks === -1 || (acks === 1 && this.#inSync.isHandingOver))
+            return resolve(this.#whenReplicated(result, timeoutMs))
+          if (this.isLeader) this.#earlyAckEndOffset = Math.max(this.#earlyAckEndOffset, result.lastOffset + 1)
+          resolve(result)
         })
         .catch(reject)
     })
@@ -478,6 +493,7 @@ export class Partition {
   #onEvent(event: RoleEvent): void {
     const name = nextRole(this.#role.name, event)
     if (name !== 'leader') {
+      this.#earlyAckEndOffset = 0
       if (name !== this.#role.name) this.#role = name === 'follower' ? { name, isCopyCaughtUp: false } : { name }
       return
     }
@@ -506,9 +522,8 @@ export class Partition {
   }
 
   #onWriteFailed(result: AppendResult): void {
-    const message = result.errorMessage ?? result.errorName
-    this.#failedWrite = { message, atMs: this.#clock.monotonicMs(), logEndOffset: this.log.logEndOffset }
-    this.#resign()
+    this.noteFailedWrite(result.errorMessage ?? result.errorName)
+    if (!this.hasUnreplicatedAcks) this.#resign()
   }
 
   #onAppended(lastOffset: number, sizeBytes: number): void {
@@ -582,11 +597,30 @@ export class Partition {
     return this.#leading?.spareReplicas(this.#settings.minInsyncReplicas)
   }
 
-  /** The reason that a recent write failed, unless the log has grown since then. */
-  get writeFailure(): string | undefined {
-    const failed = this.#failedWrite
+  get minInsyncReplicas(): number {
+    return this.#settings.minInsyncReplicas
+  }
+
+  /** Whether another leader could lack records that this one accepted with acks=0 or acks=1. */
+  get hasUnreplicatedAcks(): boolean {
+    return this.#earlyAckEndOffset > this.log.highWatermark
+  }
+
+  noteFailedWrite(message: string): void {
+    const lastMs = this.#clock.monotonicMs()
+    const firstMs = this.failedWrites?.firstMs ?? lastMs
+    this.#failedWrites = { message, firstMs, lastMs, logEndOffset: this.log.logEndOffset }
+  }
+
+  /** The recent writes that failed, unless the log has grown since then. */
+  get failedWrites(): FailedWrites | undefined {
+    const failed = this.#failedWrites
     if (failed === undefined || this.log.logEndOffset > failed.logEndOffset) return undefined
-    return this.#clock.monotonicMs() - failed.atMs < WRITE_FAILURE_MS ? failed.message : undefined
+    return this.#clock.monotonicMs() - failed.lastMs < WRITE_FAILURE_MS ? failed : undefined
+  }
+
+  get writeFailure(): string | undefined {
+    return this.failedWrites?.message
   }
 
   #hasEnoughReplicas(): boolean {

@@ -15,7 +15,7 @@ interface Write extends RecordBatchOptions {
 /** Node 9 is the controller, and a broker without replicas that reports the cluster's state. */
 export const OBSERVER = 9
 
-/** A simulated cluster in which brokers 1 and 2 hold the replicas of the topic `t`. */
+/** A simulated cluster in which brokers 1 and 2, or the given ones, hold the replicas of the topic `t`. */
 export class ReplicaStage {
   readonly world: World
   readonly cluster: SimulatedCluster
@@ -26,15 +26,16 @@ export class ReplicaStage {
     settings: Settings,
     body: (stage: ReplicaStage) => Promise<void>,
     world = new World('replicas'),
+    brokerIds = [1, 2],
   ): Promise<void> {
     const cluster = await SimulatedCluster.prepare(world, {
       controllerIds: [OBSERVER],
-      brokerIds: [1, 2, OBSERVER],
+      brokerIds: [...brokerIds, OBSERVER],
       settings: { 'auto.leader.rebalance.enable': 'false' },
       settingsOf: (id) => (id === OBSERVER ? {} : settings),
     })
     await world.run(async () => {
-      for (const id of [1, 2]) await cluster.node(id).format()
+      for (const id of brokerIds) await cluster.node(id).format()
       await cluster.start()
       await body(new ReplicaStage(world, cluster))
     })

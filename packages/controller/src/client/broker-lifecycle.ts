@@ -59,6 +59,8 @@ export interface BrokerLifecycleOptions {
 export interface BrokerLifecycle {
   /** The offset of the registration record. It must be written to the clean shutdown file. */
   readonly brokerEpoch: number
+  /** The monotonic time of the controller's last response to a periodic heartbeat, or to the registration. */
+  readonly lastResponseMs: number
   /**
    * Asks the controller to unfence the broker, so that it can lead partitions. Resolves when the published image shows
    * it unfenced, with the resulting leaders.
@@ -174,6 +176,7 @@ interface HeartbeatOptions {
 
 class Heartbeats implements BrokerLifecycle {
   readonly brokerEpoch: number
+  lastResponseMs: number
   readonly #options: BrokerLifecycleOptions
   readonly #rateLimitedLogger: Logger
   readonly #unsubscribe: () => void
@@ -192,6 +195,7 @@ class Heartbeats implements BrokerLifecycle {
     this.#endpoints = options.endpoints
     this.#rateLimitedLogger = rateLimited(options.logger, options.clock, WARNING_INTERVAL_MS)
     this.brokerEpoch = brokerEpoch
+    this.lastResponseMs = options.clock.monotonicMs()
     this.#unsubscribe = options.metadata.subscribe((image, { base }) => {
       // A registration at an older metadata version has no directory ids. The new version needs them, so register
       // again.
@@ -207,7 +211,10 @@ class Heartbeats implements BrokerLifecycle {
       this.#diskReport = undefined
       this.beat({ unknownTags })
         .then(
-          (response) => this.#answerDiskQuery(response),
+          (response) => {
+            this.lastResponseMs = this.#options.clock.monotonicMs()
+            this.#answerDiskQuery(response)
+          },
           (error: unknown) => this.#warn(error),
         )
         .finally(() => this.start())

@@ -50,6 +50,8 @@ export class SimulatedNetwork {
   readonly #peers = new WeakMap<SimulatedSocket, SimulatedSocket>()
   /** The `Pipe`s (directions of a connection) that are blocked until a cut link is restored or a host is up again. */
   readonly #held = new Set<Pipe>()
+  /** The routes on which no connection can be opened, as `from>to:port`. */
+  readonly #blocked = new Set<string>()
   #quality: LinkQuality
 
   constructor(scheduler: Scheduler, random: SeededRandom, options: SimulatedNetworkOptions = {}) {
@@ -82,6 +84,16 @@ export class SimulatedNetwork {
     this.#link(from, to).isCut = true
   }
 
+  /** Resets the connections that `from` has opened to a port of `to`, and drops its further attempts, like a firewall. */
+  block(from: string, to: string, port: number): void {
+    this.#blocked.add(`${from}>${to}:${port}`)
+    for (const socket of this.#host(from).sockets) {
+      if (socket.remote.host !== to || socket.remote.port !== port) continue
+      socket.fail('reset')
+      this.#peers.get(socket)?.fail('reset')
+    }
+  }
+
   /** Cuts all links between the groups. Nodes that are in no group are not affected. */
   partition(groups: readonly (readonly string[])[]): void {
     for (const group of groups) {
@@ -102,8 +114,9 @@ export class SimulatedNetwork {
     this.#recheck()
   }
 
-  /** Restores all cut links. */
+  /** Restores all cut links and blocked ports. */
   heal(): void {
+    this.#blocked.clear()
     for (const link of this.#links.values()) link.isCut = false
     this.#recheck()
   }
@@ -214,7 +227,7 @@ export class SimulatedNetwork {
       const sendSyn = (againMs: number) => {
         incarnation.schedule(forward.latencyMs(), 'connect', () => {
           if (isSettled) return
-          if (forward.isCut || back.isCut || !to.isUp) {
+          if (forward.isCut || back.isCut || !to.isUp || this.#blocked.has(`${from.name}>${to.name}:${port}`)) {
             incarnation.schedule(againMs, 'connect again', () => sendSyn(againMs * 2))
             return
           }

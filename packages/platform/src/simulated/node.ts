@@ -65,8 +65,10 @@ export class SimulatedNode {
   }
 
   /** The value of a metric without labels; `undefined` if the process does not run or has not registered it. */
-  metric(name: string): number | undefined {
-    return this.#process?.metrics.samplesOf(name)[0]?.value
+  metric(name: string, labels: Readonly<Record<string, string>> = {}): number | undefined {
+    const wanted = Object.entries(labels)
+    const samples = this.#process?.metrics.samplesOf(name)
+    return samples?.find((sample) => wanted.every(([label, value]) => sample.labels[label] === value))?.value
   }
 
   get isRunning(): boolean {

@@ -186,6 +186,11 @@ const balancerReportFields: StructFields = [
   { name: 'deadBrokers', from: 0, to: 0 },
   { name: 'moves', from: 0, to: 0, fields: balancerReportReportedMoveFields },
 ]
+const brokerFaultQueryFields: StructFields = [
+]
+const brokerFaultReportFields: StructFields = [
+  { name: 'message', from: 0, to: 0 },
+]
 const deliveryFailureFields: StructFields = [
   { name: 'message', from: 0, to: 0 },
 ]
@@ -1086,6 +1091,8 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   DefaultPrincipalData: defaultPrincipalDataFields,
   BalancerQuery: balancerQueryFields,
   BalancerReport: balancerReportFields,
+  BrokerFaultQuery: brokerFaultQueryFields,
+  BrokerFaultReport: brokerFaultReportFields,
   DeliveryFailure: deliveryFailureFields,
   DeliveryLimit: deliveryLimitFields,
   DeliveryLimitQuery: deliveryLimitQueryFields,

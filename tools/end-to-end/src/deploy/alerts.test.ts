@@ -27,6 +27,8 @@ const incidents: Readonly<Record<string, readonly Series[]>> = {
     rises('kafka_log_committed_truncations_total'),
   ],
   UnderMinIsr: [level('kafka_server_under_min_isr_partitions')],
+  SteppedAside: [level('kafka_server_stepped_aside{fault="unreachable"}')],
+  CannotStepAside: [level('kafka_server_cannot_step_aside{fault="writes-fail"}')],
   UnderReplicated: [
     level('kafka_server_under_replicated_partitions', 2, 3),
     level('kafka_server_reassigning_partitions', 2, 2),

@@ -24,18 +24,6 @@ export const failingCells: readonly FailingCell[] = [
   },
   {
     job: 'cluster',
-    events: ['full-disk'],
-    symptom: /writes stalled/,
-    cause: 'A follower with a full disk stays in the ISR until replica.lag.time.max.ms has passed.',
-  },
-  {
-    job: 'cluster',
-    events: ['one-way-partition'],
-    symptom: /writes stalled/,
-    cause: 'A leader that its followers cannot reach keeps leading.',
-  },
-  {
-    job: 'cluster',
     events: ['restore'],
     symptom: /wrong result: \d+ missing \(o-/,
     cause: "The snapshot's offsets are newer than the restored invoices, so the group skips restored orders.",

@@ -2,7 +2,7 @@ import { FaultyBucket, SimulatedCluster } from '@ottla/broker/testing'
 import type { SeededRandom, World } from '@ottla/platform/simulated'
 import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../checkers/log/log-directories.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
-import { type ClusterPlan, drawClusterPlan, rackOf } from './cluster/cluster-plan.ts'
+import { type ClusterPlan, drawClusterPlan, rackOf, withHalfOutages } from './cluster/cluster-plan.ts'
 import { ClusterStage } from './cluster/cluster-stage.ts'
 import { ClusterStory } from './cluster/cluster-story.ts'
 import { createWorld } from './create-world.ts'
@@ -23,7 +23,9 @@ export const clusterWorkload: Workload = {
   name: 'cluster',
   description: 'replicated brokers and their controllers during crashes, data loss and network partitions',
   run: (seed, options) =>
-    runCluster(`cluster ${seed}`, seed, options, (random) => drawClusterPlan(random, ['3.9', 'newest', 'newest'])),
+    runCluster(`cluster ${seed}`, seed, options, (random) =>
+      withHalfOutages(drawClusterPlan(random, ['3.9', 'newest', 'newest']), random.fork('half outages')),
+    ),
 }
 
 /** Builds the cluster of a plan, and runs `play` on it. */

@@ -71,6 +71,8 @@ export {
 export {
   balancerQuery,
   balancerReport,
+  brokerFaultQuery,
+  brokerFaultReport,
   deliveryFailure,
   deliveryLimit,
   deliveryLimitQuery,
@@ -92,6 +94,8 @@ export {
   type BalancerReport,
   type BalancerReportReportedMove,
   type BalancerReportReportedDrain,
+  type BrokerFaultQuery,
+  type BrokerFaultReport,
   type DeliveryFailure,
   type DeliveryLimit,
   type DeliveryLimitQuery,

@@ -64,7 +64,9 @@ export class ClusterFaults {
     const { world, plan, machines } = this.#stage
     if (outage === 'continued' || (outage ?? loss) === undefined) return
     await world.sleep(this.#drawMs(2_000))
-    const id = outage === 'controller without power' ? this.#drawController() : await this.#drawBroker()
+    // A broker notices these faults only through the partitions that it serves.
+    const leaderChance = outage === 'full logs' || outage === 'unreachable' ? 1 : 0.5
+    const id = outage === 'controller without power' ? this.#drawController() : await this.#drawBroker(leaderChance)
     if (outage !== undefined) this.#beginOutage(outage === 'loss' ? loss! : outage, id)
     if (loss === undefined) return
     if (loss === 'failed directory') {
@@ -130,9 +132,10 @@ export class ClusterFaults {
     const { node } = cluster.node(id)
     this.#stage.noteFault(`outage of ${id} begins: ${kind}`)
     this.#stage.outage = new Outage(kind, id, node)
-    this.#stage.outage.apply(world)
+    this.#stage.outage.apply(world, this.#stage.plan, (each) => this.#nameOf(each))
     if (kind === 'killed') machines.kill(id)
     if (kind === 'controller without power') machines.crash(id)
+    if (kind === 'full logs') this.#withDiskFault.add(node.name)
     if (kind !== 'full disk') return
     this.#full.add(id)
     this.#withDiskFault.add(node.name)
@@ -141,7 +144,7 @@ export class ClusterFaults {
   #heal(): void {
     const { world, outage } = this.#stage
     world.network.heal()
-    outage?.apply(world)
+    outage?.apply(world, this.#stage.plan, (each) => this.#nameOf(each))
   }
 
   async cause(fault: ClusterFault): Promise<void> {
@@ -261,10 +264,10 @@ export class ClusterFaults {
   }
 
   /** Picks a broker to fail, preferring a partition leader. */
-  async #drawBroker(): Promise<number> {
+  async #drawBroker(leaderChance = 0.5): Promise<number> {
     const [first] = await this.#operator.partitions()
     const ids = this.#stage.servingBrokerIds
-    const isLeader = first !== undefined && ids.includes(first.leaderId) && this.#random.chance(0.5)
+    const isLeader = first !== undefined && ids.includes(first.leaderId) && this.#random.chance(leaderChance)
     return isLeader ? first.leaderId : this.#random.pick(ids)
   }
 

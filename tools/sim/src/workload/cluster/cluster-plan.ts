@@ -30,7 +30,11 @@ export type ClusterLoss = 'power' | 'new disk' | 'rot' | 'failed directory'
  * A lasting fault of one node, during which the cluster must serve its clients without that node. With `loss`, the
  * fault is the data loss injected at the start of the same round of faults, which is left unrepaired.
  */
-export type OutageKind = 'loss' | 'killed' | 'frozen' | 'isolated' | 'full disk' | 'controller without power'
+export type OutageKind =
+  'loss' | 'killed' | 'frozen' | 'isolated' | 'full disk' | 'controller without power' | HalfOutage
+
+/** The outages in which a broker keeps running, and must step aside by itself. */
+type HalfOutage = 'full logs' | 'unreachable' | 'cut off'
 
 export interface ClusterTurn {
   /**
@@ -118,6 +122,22 @@ export function drawClusterPlan(random: SeededRandom, releases: readonly Cluster
   if (layout.chance(0.3)) plan = { ...plan, settings: { ...plan.settings, 'log.roll.ms': '500' } }
   plan = { ...plan, release: random.fork('release').pick(releases) }
   return withHealthCheck(withOutages(plan, random.fork('outages')), random.fork('health'))
+}
+
+/** Without eligible leader replicas, an unreachable leader must notice its fault while its followers are still in the ISR. */
+const HANDOVER_LAG_MS_MIN = 8_000
+
+/** Starts half of the turns that have neither an outage nor a data loss with a half-broken broker. */
+export function withHalfOutages(plan: ClusterPlan, random: SeededRandom): ClusterPlan {
+  if (plan.replicationFactor < 3) return plan
+  const kinds: HalfOutage[] = ['full logs']
+  if (plan.release === 'newest' || Number(plan.settings['replica.lag.time.max.ms']) >= HANDOVER_LAG_MS_MIN)
+    kinds.push('unreachable')
+  if (plan.controllerIds.length >= 3 || !plan.brokerIds.includes(plan.controllerIds[0]!)) kinds.push('cut off')
+  const turns = plan.turns.map((turn) =>
+    (turn.outage ?? turn.loss) === undefined && random.chance(0.5) ? { ...turn, outage: random.pick(kinds) } : turn,
+  )
+  return { ...plan, turns }
 }
 
 function withOutages(plan: ClusterPlan, random: SeededRandom): ClusterPlan {

@@ -136,9 +136,11 @@ export class ClusterStory {
         await this.#steps.endFaults()
         // After the other faults, repeat the check that the cluster serves clients during the outage, but only with
         // three replicas. With two, those faults may leave the broken replica as the only eligible leader.
-        if (replicationFactor > 2) await check!.run(outage, PEACE_MS)
+        // A half-broken broker returns during those faults, and may likewise be left with the only complete replica.
+        if (replicationFactor > 2 && !outage.isVoluntary) await check!.run(outage, PEACE_MS)
         if (turns[index + 1]?.outage === 'continued') continue
         stage.noteFault(`outage of ${outage.nodeId} ends`)
+        outage.end()
         stage.outage = undefined
       }
       await this.#steps.makePeace()

@@ -101,9 +101,10 @@ export class OutageCheck {
   async #findStaleLeader(outage: Outage, topics: Topics): Promise<string | undefined> {
     const { plan, cluster, machines } = this.#stage
     const expected = describeLeaders(topics)
+    const isProbed = outage.isVoluntary || outage.kind === 'full disk' || outage.kind === 'cut off'
     for (const id of plan.brokerIds) {
       const isOut = outage.isOutOfService(id)
-      if (isOut && (outage.kind !== 'full disk' || !machines.isUp(id))) continue
+      if (isOut && (!isProbed || !machines.isUp(id))) continue
       const found = describeLeaders(await this.#inspector.topicsOn(id))
       const isReady = machines.isUp(id) && cluster.node(id).broker.health.isReady
       if (found === '' && isOut && !isReady) continue

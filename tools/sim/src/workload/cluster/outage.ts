@@ -1,17 +1,26 @@
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
 import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../../checkers/log/log-directories.ts'
-import type { ClusterLoss, OutageKind } from './cluster-plan.ts'
+import type { ClusterLoss, ClusterPlan, OutageKind } from './cluster-plan.ts'
+
+const BROKER_PORT = 9092
+const CONTROLLER_PORT = 9093
 
 /** A fault of one node that persists while other faults come and go. */
 export class Outage {
   readonly nodeId: number
   readonly kind: Exclude<OutageKind, 'loss'> | ClusterLoss
   readonly #node: SimulatedNode
+  #makeRoom: (() => void) | undefined
 
   constructor(kind: Outage['kind'], nodeId: number, node: SimulatedNode) {
     this.kind = kind
     this.nodeId = nodeId
     this.#node = node
+  }
+
+  /** Whether the broker keeps running and has current metadata, so that it returns if the others need it. */
+  get isVoluntary(): boolean {
+    return this.kind === 'full logs' || this.kind === 'unreachable'
   }
 
   /**
@@ -31,13 +40,33 @@ export class Outage {
   }
 
   /**
-   * Applies the outage if it is one that leaves the process running: a freeze, a network isolation or a full disk. Call
+   * Applies the outage if it is one that leaves the process running: a freeze, a network fault or a full disk. Call
    * it again after the network faults are repaired.
    */
-  apply({ network }: World): void {
+  apply({ network }: World, plan: ClusterPlan, nameOf: (id: number) => string): void {
+    const { name, disk } = this.#node
+    const others = (ids: readonly number[]) => ids.filter((id) => id !== this.nodeId).map(nameOf)
+    if (this.kind === 'unreachable') for (const from of others(plan.brokerIds)) network.block(from, name, BROKER_PORT)
+    if (this.kind === 'cut off') {
+      for (const controller of others(plan.controllerIds)) {
+        network.block(name, controller, CONTROLLER_PORT)
+        network.block(controller, name, CONTROLLER_PORT)
+      }
+    }
+    if (this.kind === 'full logs')
+      this.#makeRoom ??= disk.faults.add({
+        path: /^(?!.*__cluster_metadata).*\.log$/,
+        kind: 'full',
+        operations: ['write'],
+      })
     if (this.kind === 'frozen') this.#node.pause()
     if (this.kind === 'isolated') network.isolate(this.#node.name)
     // Simulate another process that takes any space that the broker frees.
     if (this.kind === 'full disk') this.#node.disk.volume.setCapacity(0)
+  }
+
+  /** Ends the part of the outage that the repair of the network and the disk's capacity does not end. */
+  end(): void {
+    this.#makeRoom?.()
   }
 }
