@@ -62,6 +62,7 @@ export class Handover {
         return `${nameOf(partition)} has records that were written with acks=0 or acks=1, and are not replicated`
       // The ISR of an unreachable leader can grow only under another leader.
       if (isUnreachable) return undefined
+      if (partition.isHandoverFutile) return `the previous leader of ${nameOf(partition)} has written nothing either`
     }
     const isAtMinimum = isr.includes(this.#brokerId) && isr.length === partition.minInsyncReplicas
     return isAtMinimum && toleratesLoss(partition)

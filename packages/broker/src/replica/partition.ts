@@ -95,6 +95,8 @@ export class Partition {
   /** Only `#onEvent` changes it. */
   #role: ReplicaRole = { name: 'follower', isCopyCaughtUp: false }
   #failedWrites: FailedWrites | undefined
+  /** The failed writes with which this replica last gave up its leadership. */
+  #handedOver: FailedWrites | undefined
   /** The end of the records whose producers did not wait for this leader's followers. */
   #earlyAckEndOffset = 0
   /** Fetches that wait for the high watermark or the last stable offset to advance. */
@@ -493,6 +495,7 @@ export class Partition {
   #onEvent(event: RoleEvent): void {
     const name = nextRole(this.#role.name, event)
     if (name !== 'leader') {
+      if (this.isLeader) this.#handedOver = this.failedWrites
       this.#earlyAckEndOffset = 0
       if (name !== this.#role.name) this.#role = name === 'follower' ? { name, isCopyCaughtUp: false } : { name }
       return
@@ -523,7 +526,7 @@ export class Partition {
 
   #onWriteFailed(result: AppendResult): void {
     this.noteFailedWrite(result.errorMessage ?? result.errorName)
-    if (!this.hasUnreplicatedAcks) this.#resign()
+    if (!this.hasUnreplicatedAcks && !this.isHandoverFutile) this.#resign()
   }
 
   #onAppended(lastOffset: number, sizeBytes: number): void {
@@ -614,7 +617,15 @@ export class Partition {
 
   /** The recent writes that failed, unless the log has grown since then. */
   get failedWrites(): FailedWrites | undefined {
-    const failed = this.#failedWrites
+    return this.#ifCurrent(this.#failedWrites)
+  }
+
+  /** Whether this replica could not write, and its leadership has come back without any other replica having written. */
+  get isHandoverFutile(): boolean {
+    return this.isLeader && this.#ifCurrent(this.#handedOver) !== undefined
+  }
+
+  #ifCurrent(failed: FailedWrites | undefined): FailedWrites | undefined {
     if (failed === undefined || this.log.logEndOffset > failed.logEndOffset) return undefined
     return this.#clock.monotonicMs() - failed.lastMs < WRITE_FAILURE_MS ? failed : undefined
   }
