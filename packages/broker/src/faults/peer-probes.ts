@@ -3,9 +3,10 @@ import { Connection, ConnectionError, type ConnectionProtection } from '@ottla/c
 import { endpointOf, type MetadataImage } from '@ottla/metadata'
 import type { Platform } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
-import { apiVersionsApi, fetchApi, metadataApi } from '@ottla/protocol/messages'
+import { apiVersionsApi, describeClusterApi, fetchApi } from '@ottla/protocol/messages'
 
 const TIMEOUT_MS = 3_000
+const VERSION_WITH_FENCED = 2
 
 export interface PeerProbesOptions {
   readonly platform: Pick<Platform, 'network' | 'clock' | 'logger'>
@@ -37,8 +38,12 @@ export class PeerProbes {
       // In KRaft, the epoch of the features is the offset of the broker's metadata.
       const software = { clientSoftwareName: 'ottla-broker', clientSoftwareVersion: 'unknown' }
       const { finalizedFeaturesEpoch } = await connection.send(apiVersionsApi, software)
-      const { brokers } = await connection.send(metadataApi, { topics: [] })
-      return brokers.some(({ nodeId }) => nodeId === this.#options.config.nodeId) ? undefined : finalizedFeaturesEpoch
+      const includeFencedBrokers = connection.versionFor(describeClusterApi) >= VERSION_WITH_FENCED
+      const { errorCode, brokers } = await connection.send(describeClusterApi, { includeFencedBrokers })
+      const own = brokers.find((broker) => broker.brokerId === this.#options.config.nodeId)
+      // Metadata that does not know this broker at all is that of controllers which have lost their disks.
+      const isFenced = includeFencedBrokers ? own?.isFenced : errorCode === 0 && own === undefined
+      return isFenced ? finalizedFeaturesEpoch : undefined
     })
   }
 
