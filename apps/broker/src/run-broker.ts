@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { exitCode } from '@ottla/app-kit/exit-code'
-import { growHeapByFixedStep } from '@ottla/app-kit/heap-growth'
+import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { addressOf, listenFailureOf, reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { createProcessLogger, logLevels } from '@ottla/app-kit/log-level'
 import { whenParentEnds } from '@ottla/app-kit/parent-watch'
@@ -160,7 +160,7 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
       const [first] = broker.listeners
       node.ready({ clusterId: broker.clusterId, bootstrap: first && reachableAddressOf(first) })
     }
-    growHeapByFixedStep()
+    limitHeapGrowth(GARBAGE_MIB)
     setTimeout(() => loadRemainingCode(logger), LOAD_REMAINING_AFTER_MS).unref()
   } catch (error) {
     for (const lock of locks) lock.release()
@@ -174,6 +174,8 @@ export async function runBroker(plan: (logger: Logger) => BrokerPlan, options: S
  * clients.
  */
 const LOAD_REMAINING_AFTER_MS = 1_000
+/** More than other servers allow, because the buffers of all records count as garbage. */
+const GARBAGE_MIB = 64
 
 /**
  * Loads the code that is otherwise imported lazily, so that the broker no longer depends on files that an upgrade or a

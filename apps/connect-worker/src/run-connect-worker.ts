@@ -1,5 +1,6 @@
 import { once } from 'node:events'
 import type { ClusterAccess } from '@ottla/app-kit/cluster-access'
+import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
@@ -33,6 +34,7 @@ export async function runConnectWorker(
   if (mode === 'distributed' && connectors.length > 0)
     throw new UsageError('a distributed worker takes no connector files; use ottla connect create')
   const worker = await openWorker({ properties, connection, mode })
+  limitHeapGrowth()
   await untilStopped(async (stop) => {
     try {
       await Promise.all(connectors.map((connector) => create(worker, connector)))

@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { UsageError } from '@ottla/app-kit/user-errors'
@@ -38,6 +39,7 @@ export async function runMirrorMaker(file: string, { clusters, listen }: MirrorA
       throw error
     }
   })
+  limitHeapGrowth()
   await untilStopped(async (stop) => {
     try {
       const flows = mirror.flows.map(

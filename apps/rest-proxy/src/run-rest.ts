@@ -1,4 +1,5 @@
 import { once } from 'node:events'
+import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { InputError } from '@ottla/app-kit/user-errors'
@@ -10,6 +11,7 @@ import { type RestOptions, restSettingsOf } from './rest-settings.ts'
 export async function runRest(options: RestOptions, file: string | undefined): Promise<void> {
   const read = (path: string | undefined) => (path === undefined ? new Map() : readSettingsFile(path).entries)
   const settings = restSettingsOf(options, read(file), read(options.commandConfig))
+  limitHeapGrowth()
   await untilStopped(async (stop) => {
     const proxy = await openRest(settings, options).catch((cause: unknown) => {
       if (!(cause instanceof NetworkError)) throw cause

@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { type ClusterAccess, clientOptionsOf } from '@ottla/app-kit/cluster-access'
 import { KEYSTORE_SETTING } from '@ottla/app-kit/confluent-settings'
+import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
@@ -31,6 +32,7 @@ export async function runSchemaRegistry(
   const servers = given.bootstrapServer === null && bootstrapServers !== undefined ? { bootstrapServers } : {}
   const logger = createProcessLogger()
   if (ignored.length > 0) logger.warn({ settings: ignored }, 'this registry ignores some settings')
+  limitHeapGrowth()
   await untilStopped(async (stop) => {
     const registry = await openRegistry(options, { ...clientOptionsOf(options), ...access, ...servers }, logger)
     process.stdout.write(`schema registry on ${registry.url}, topic ${options.topic}\n`)

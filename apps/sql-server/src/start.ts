@@ -1,6 +1,5 @@
 import { defaultHost } from '@ottla/app-kit/environment'
 import { addDefaults } from '@ottla/app-kit/given-settings'
-import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
 import type { RunningServer } from '@ottla/app-kit/running-server'
 import type { StartContext } from '@ottla/app-kit/serve-app'
@@ -11,6 +10,5 @@ import { openSql } from './open-sql.ts'
 export function startSqlServer({ settings, env, waitForKafka }: StartContext): Promise<RunningServer> {
   addDefaults(settings, [['listeners', `http://${defaultHost(env)}:8088`]])
   addJaasClientLogin(settings, [''], env)
-  limitHeapGrowth()
   return openSql(parseAppSettings(settings), waitForKafka)
 }

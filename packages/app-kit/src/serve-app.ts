@@ -4,6 +4,7 @@ import { ConnectionError } from '@ottla/client/connection'
 import { backoffAfter, type Logger } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { exitCode } from './exit-code.ts'
+import { limitHeapGrowth } from './heap-growth.ts'
 import { whenParentEnds } from './parent-watch.ts'
 import type { App } from './run-app.ts'
 import type { RunningServer } from './running-server.ts'
@@ -38,6 +39,7 @@ export async function serveApp(
   const stopped = once(stop, 'abort').then(() => undefined)
   reportJvmVariables(process.env, prefix, logger)
   reportSettingsFile(given, logger)
+  limitHeapGrowth()
   let server: RunningServer | undefined
   let startState = 'the server is starting'
   const health = async () => {

@@ -39,6 +39,8 @@ async function runConsole(options: ConsoleCommandOptions): Promise<void> {
   const given = Object.fromEntries(options.commandConfig ? readSettingsFile(options.commandConfig).entries : [])
   const servers = options.bootstrapServer ?? given['bootstrap.servers'] ?? LOCAL_BROKER
   const { openConsole } = await import('ottla-console/open-console')
+  const { limitHeapGrowth } = await import('@ottla/app-kit/heap-growth')
+  limitHeapGrowth()
   await untilStopped(async (stop) => {
     const running = await openConsole({ listener, settings: { ...given, 'bootstrap.servers': servers } }, options)
     process.stdout.write(`console on ${running.url}\n`)

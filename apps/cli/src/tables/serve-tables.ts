@@ -1,6 +1,7 @@
 import { once } from 'node:events'
 import { resolve } from 'node:path'
 import { type ClusterAccess, LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
+import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { parseListenAddress, reachableAddressOf } from '@ottla/app-kit/listen-address'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { isRegistrySetting, omitRegistrySecrets, toConverterSettings } from '@ottla/app-kit/registry-settings'
@@ -67,6 +68,7 @@ export async function serveTables(file: string | undefined, options: ServeOption
       "the registry's secrets are not copied to connectors; set them and schema.registry.url on the Connect workers, with the prefixes key.converter. and value.converter.",
     )
   }
+  limitHeapGrowth()
   await untilStopped(async (stop) => {
     const server = await openTables(plan).catch((cause: unknown) => {
       throw cause instanceof NetworkError
