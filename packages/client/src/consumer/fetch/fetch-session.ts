@@ -1,6 +1,5 @@
 import type { Uuid } from '@ottla/protocol'
 import { ZERO_UUID } from '@ottla/protocol'
-import { partitionKey } from '../offsets/topic-partition.ts'
 
 /** The fetch parameters of one partition. */
 export interface WantedPartition {
@@ -20,25 +19,36 @@ export interface WantedPartition {
 export class FetchSession {
   #id = 0
   #epoch = 0
-  #known = new Map<string, WantedPartition>()
+  /** The partitions of the last request, by topic and number. */
+  #known = new Map<string, (WantedPartition | undefined)[]>()
+  #wanted: readonly WantedPartition[] = []
 
   /** Returns the session fields and partitions of the next request. Call `accept` or `reset` after every request. */
   next(wanted: readonly WantedPartition[]) {
-    const before = this.#id === 0 || this.#epoch === 0 ? new Map<string, WantedPartition>() : this.#known
-    this.#known = new Map(wanted.map((one) => [partitionKey(one), one]))
-    const changed = wanted.filter((one) => !isSame(one, before.get(partitionKey(one))))
-    // A recreated topic has a new id, so the session must forget the old id explicitly.
-    const forgotten = [...before].filter(
-      ([key, one]) => this.#known.get(key)?.topicId !== one.topicId || !this.#known.has(key),
-    )
+    const isFull = this.#id === 0 || this.#epoch === 0
+    const before = this.#known
+    const known = new Map<string, (WantedPartition | undefined)[]>()
+    for (const one of wanted) {
+      let ofTopic = known.get(one.topic)
+      if (ofTopic === undefined) {
+        ofTopic = []
+        known.set(one.topic, ofTopic)
+      }
+      ofTopic[one.partition] = one
+    }
+    const changed = isFull ? wanted : wanted.filter((one) => !isSame(one, before.get(one.topic)?.[one.partition]))
+    const forgotten = (isFull ? [] : this.#wanted).filter((one) => {
+      const now = known.get(one.topic)?.[one.partition]
+      // A recreated topic has a new id, so the session must forget the old id explicitly.
+      return now === undefined || now.topicId !== one.topicId
+    })
+    this.#known = known
+    this.#wanted = wanted
     return {
       sessionId: this.#id,
       sessionEpoch: this.#epoch,
       topics: byTopic(changed, ({ topic: _topic, topicId: _topicId, ...partition }) => partition),
-      forgottenTopicsData: byTopic(
-        forgotten.map(([, one]) => one),
-        ({ partition }) => partition,
-      ),
+      forgottenTopicsData: byTopic(forgotten, ({ partition }) => partition),
     }
   }
 

@@ -408,7 +408,10 @@ export class Fetcher {
 
   #handleResponse(asked: ReadonlyMap<AssignedPartition, RequestedPartition>, response: FetchResponse): void {
     const byPlace = new Map<string, AssignedPartition>()
+    // A response has few of a session's partitions, and building a key for each of the others is costly.
+    const numbers = new Set(response.responses.flatMap(({ partitions }) => partitions.map((one) => one.partitionIndex)))
     for (const [partition, { wanted }] of asked) {
+      if (!numbers.has(partition.partition)) continue
       byPlace.set(`${partition.partition} ${partition.topic}`, partition)
       if (wanted.topicId !== undefined) byPlace.set(`${partition.partition} ${wanted.topicId}`, partition)
     }
