@@ -28,13 +28,18 @@ export function buildFranz(): Promise<string> {
   return built
 }
 
-/** Runs the driver, which fails if a request fails or if a record is missing. */
-export async function runFranz(command: FranzCommand, flags: FranzFlags): Promise<FranzResult> {
-  const args = Object.entries(flags).flatMap(([name, values]) => {
+export function formatFlags(flags: FranzFlags): string[] {
+  return Object.entries(flags).flatMap(([name, values]) => {
     const flag = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`)
     return [values ?? []].flat().map((value) => `-${flag}=${value}`)
   })
-  const { code, stdout, stderr } = await runProgram(await buildFranz(), [command, ...args], { timeoutMs: 300_000 })
+}
+
+/** Runs the driver, which fails if a request fails or if a record is missing. */
+export async function runFranz(command: FranzCommand, flags: FranzFlags): Promise<FranzResult> {
+  const { code, stdout, stderr } = await runProgram(await buildFranz(), [command, ...formatFlags(flags)], {
+    timeoutMs: 300_000,
+  })
   if (code !== 0) throw new Error(`franz-go failed to run ${command}: ${lastLines(stderr, 5)}`)
   return JSON.parse(stdout.toString()) as FranzResult
 }

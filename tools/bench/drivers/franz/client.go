@@ -34,7 +34,7 @@ func newClient(o options, settings ...kgo.Opt) *kgo.Client {
 	return client
 }
 
-func newProducer(o options, linger time.Duration) *kgo.Client {
+func newProducer(o options, linger time.Duration, overrides ...kgo.Opt) *kgo.Client {
 	codec, isKnown := codecs[o.compression]
 	if !isKnown {
 		fail("unknown compression %q", o.compression)
@@ -52,7 +52,7 @@ func newProducer(o options, linger time.Duration) *kgo.Client {
 	} else if o.acks != "all" {
 		fail("-acks is 1 or all, not %q", o.acks)
 	}
-	return newClient(o, settings...)
+	return newClient(o, append(settings, overrides...)...)
 }
 
 // newConsumer returns a client that reads every partition of the topic from its start, without a group.

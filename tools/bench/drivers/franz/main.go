@@ -13,6 +13,7 @@ var commands = map[string]func(options) result{
 	"request":      request,
 	"consume":      consume,
 	"latency":      latency,
+	"steady":       steady,
 	"tail":         tail,
 	"floor":        floor,
 	"floor-server": serveFloor,
@@ -20,7 +21,7 @@ var commands = map[string]func(options) result{
 
 func main() {
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fail("usage: franz produce|request|consume|latency|tail|floor [-help] [OPTION...]")
+		fail("usage: franz produce|request|consume|latency|steady|tail|floor [-help] [OPTION...]")
 	}
 	measured := commands[os.Args[1]](parseOptions(os.Args[1], os.Args[2:]))
 	check(json.NewEncoder(os.Stdout).Encode(measured))

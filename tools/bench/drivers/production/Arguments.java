@@ -44,7 +44,7 @@ record Arguments(Properties properties) {
   KafkaConsumer<byte[], byte[]> joinNewGroup(String topic, Map<String, Object> settings) {
     Map<String, Object> all = new HashMap<>(settings);
     all.put("group.id", newId());
-    all.put("auto.offset.reset", "earliest");
+    all.putIfAbsent("auto.offset.reset", "earliest");
     var consumer = openConsumer(all);
     consumer.subscribe(List.of(topic), new PauseOnAssignment(consumer));
     long deadlineNs = System.nanoTime() + Duration.ofMinutes(2).toNanos();

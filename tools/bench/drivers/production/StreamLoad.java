@@ -9,7 +9,7 @@ import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.KafkaProducer;
 
 /**
- * One producer writes to the empty `topic`, and one consumer reads the records as they arrive. The producer sends `rate`
+ * One producer writes to `topic`, and one consumer reads the records as they arrive. The producer sends `rate`
  * records a second, or as many as it can if the rate is 0. It stops after `seconds`, or after `records`.
  */
 final class StreamLoad implements Driver.Load {
@@ -29,7 +29,7 @@ final class StreamLoad implements Driver.Load {
     this.events = events;
     rate = arguments.number("rate");
     producer = arguments.openProducer(arguments.string("topic"), Map.of());
-    consumer = arguments.joinNewGroup(arguments.string("topic"), Map.of());
+    consumer = arguments.joinNewGroup(arguments.string("topic"), Map.of("auto.offset.reset", "latest"));
   }
 
   public void run() throws Exception {

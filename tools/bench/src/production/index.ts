@@ -5,11 +5,18 @@ import { describeCongestionControl } from '../same-network.ts'
 import { benchFanOut } from './fan-out.ts'
 import { JavaClients } from './java-clients.ts'
 import { benchExactlyOnce, benchReplicas } from './java-rows.ts'
+import { benchManyPartitions, benchPartitions } from './partition-rows.ts'
 import { SecuredCluster } from './secured-cluster.ts'
 import type { ProductionOptions, Stage } from './stage.ts'
 
 /** The parts in the order in which they run. Transactions are first, because their many requests warm up the most code. */
-const parts = { transactions: benchExactlyOnce, replicas: benchReplicas, groups: benchFanOut }
+const parts = {
+  transactions: benchExactlyOnce,
+  replicas: benchReplicas,
+  groups: benchFanOut,
+  partitions: benchPartitions,
+  'many-partitions': benchManyPartitions,
+}
 export const productionParts = Object.keys(parts)
 
 /** Checks the options and downloads the clients, which is not possible in the network namespace of the benchmark. */
@@ -17,7 +24,7 @@ export async function prepareProduction({ bootstrap, kafkaVersion, only }: Produ
   if (bootstrap !== undefined) throw new ToolError('this command starts its clusters and takes no --bootstrap')
   if (process.platform !== 'linux') throw new ToolError('this command reads /proc, so it runs only on Linux')
   await kafkaJars(kafkaVersion)
-  if (only?.includes('groups') ?? true) await buildFranz()
+  if (only?.some((part) => part !== 'transactions' && part !== 'replicas') ?? true) await buildFranz()
 }
 
 /** Measures three brokers under the loads of real clients, which check every record. All parts share the clusters. */

@@ -21,7 +21,7 @@ const WORKER_TRANSACTIONS_PER_SECOND_MAX = 500
 export async function benchReplicas(stage: Stage): Promise<void> {
   const { seconds } = stage.options
   await runAtFullAndHalfLoad(stage, 'three replicas', (cluster, rate) =>
-    withTopic(cluster, 3, (topic) => measure(stage, cluster, 'stream', { topic, seconds, rate })),
+    withTopic(cluster, 3, (topic) => measureJavaLoad(stage, cluster, 'stream', { topic, seconds, rate })),
   )
 }
 
@@ -30,18 +30,18 @@ export async function benchExactlyOnce(stage: Stage): Promise<void> {
   const { seconds } = stage.options
   const records = Math.ceil(seconds * WORKER_TRANSACTIONS_PER_SECOND_MAX * RECORDS_PER_TRANSACTION)
   const load = { seconds, workers: WORKERS, recordsPerTransaction: RECORDS_PER_TRANSACTION }
-  const fill = (cluster: SecuredCluster, topic: string) => measure(stage, cluster, 'stream', { topic, records })
+  const fill = (cluster: SecuredCluster, topic: string) => measureJavaLoad(stage, cluster, 'stream', { topic, records })
   await withFilledTopics(stage, 3, fill, async (inputs) => {
     const run = (cluster: SecuredCluster) =>
       withTopic(cluster, 3, (output) =>
-        measure(stage, cluster, 'transactions', { ...load, input: inputs.get(cluster)!, output }),
+        measureJavaLoad(stage, cluster, 'transactions', { ...load, input: inputs.get(cluster)!, output }),
       )
     await warmUp(stage, 'exactly-once transactions', run)
     await runRounds(stage, 'exactly-once transactions', run)
   })
 }
 
-async function measure(
+export async function measureJavaLoad(
   { clusters, javaClients }: Stage,
   cluster: SecuredCluster,
   name: JavaLoad['name'],
