@@ -28,7 +28,7 @@ export type AuthorizedReplicas = {
 }
 
 /** `T` with every topic id, at any depth, marked as `Authorized`. */
-export type WithAuthorizedIds<T> = T extends Uint8Array | FileRange | (() => void)
+export type WithAuthorizedIds<T> = T extends Uint8Array | FileRange | ((...parameters: never[]) => unknown)
   ? T
   : T extends PartitionId
     ? Omit<T, 'topicId'> & { readonly topicId: Authorized<Uuid> }

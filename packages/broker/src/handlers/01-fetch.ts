@@ -1,12 +1,11 @@
 import { RACK_AWARE_SELECTOR } from '@ottla/broker-config'
 import { type ErrorName, errorCodes, KafkaError, type MessageInput, ZERO_UUID } from '@ottla/protocol'
 import { type FetchRequest, type FetchResponse, fetchApi } from '@ottla/protocol/messages'
-import type { AuthorizedTopic, WithAuthorizedIds } from '../access/authorized.ts'
-import type { FetchTarget, SessionPartition, TargetKey } from '../replica/fetch-session.ts'
+import type { AuthorizedTopic } from '../access/authorized.ts'
+import type { FetchCaller, FetchTarget, SessionPartition, TargetKey } from '../replica/fetch-session.ts'
 import type { FetchContext } from '../replica/fetch-sessions.ts'
-import type { WatchIdle } from '../replica/idle-partitions.ts'
 import { DEBUGGING_REPLICA_ID, type Reader } from '../replica/reader.ts'
-import type { FetchFromReplicas, FetchResult } from '../replica/replicas.ts'
+import type { FetchResult } from '../replica/replicas.ts'
 import { fetchedBytesOf } from '../replica/topic-meter.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { RequestContext } from '../server/context.ts'
@@ -14,6 +13,7 @@ import { defineHandler } from '../server/handler.ts'
 import { MEMORY_BACKOFF_MS, RESPONSE_BYTES_MAX } from './admin/response-size.ts'
 import { LeaderHints } from './partitions/current-leader.ts'
 import { convertForOldConsumer } from './partitions/down-conversion.ts'
+import { FetchedPartitions, type RequestedPartition } from './partitions/fetched-partitions.ts'
 
 type PartitionData = MessageInput<FetchResponse['responses'][number]['partitions'][number]>
 
@@ -28,11 +28,15 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     const reader = readerOf(request, context)
     if (reader.kind === 'follower' && context.access.rights.sees('CLUSTER_ACTION', 'CLUSTER', CLUSTER_NAME))
       context.access.cluster('CLUSTER_ACTION').faults?.noteFollowerFetch(reader.brokerId)
-    const fetch = beginSession(request, context)
+    const fetch = beginSession(request, reader, context)
     if (typeof fetch === 'string') return { errorCode: errorCodes[fetch] }
-    const requested = fetch.partitions.map((partition) => resolvePartition(partition, request, context))
-    const readable = requested.filter(({ earlyError }) => earlyError === undefined)
-    if (readable.length === 0) return responseOf(fetch, requested, request, context)
+    const visited = new FetchedPartitions(fetch.partitions, (partition) =>
+      resolvePartition(partition, request, context),
+    )
+    fetch.listener = visited
+    const partitions = visited.listAsked()
+    const respond = () => responseOf(fetch, visited.all, reader, context)
+    if (partitions.length === 0 && !fetch.hasSkipped) return respond()
     const memoryBytes = reader.kind === 'follower' ? Number.POSITIVE_INFINITY : context.recordBytesMax
     if (memoryBytes === 0) {
       const backoffMs = Math.max(0, Math.min(request.maxWaitMs, MEMORY_BACKOFF_MS))
@@ -44,7 +48,7 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     const allowedBytes = Math.min(request.maxBytes, context.broker.config.fetchMaxBytes, quotaBytes)
     return replicas
       .fetch({
-        maxWaitMs: context.connection.isClosing || requested.some(isUrgentError) ? 0 : request.maxWaitMs,
+        maxWaitMs: context.connection.isClosing || visited.all.some(isUrgentError) ? 0 : request.maxWaitMs,
         minBytes: Math.min(request.minBytes, request.maxBytes, quotaBytes, memoryBytes),
         maxBytes: Math.min(allowedBytes, RESPONSE_BYTES_MAX, memoryBytes),
         maxBytesWithRanges: allowedBytes,
@@ -52,17 +56,16 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
         // Versions below 4 need down-conversion, so their records cannot be sent straight from the file.
         takesRanges: context.apiVersion >= 4 && context.takesRanges && context.broker.config.socketSendfileEnable,
         ownerId: context.connection.id,
-        interrupt: fetch.interrupt,
-        partitions: readable.map(({ toReplica }) => toReplica!),
+        skipped: fetch.hasSkipped ? visited.skipped : undefined,
+        partitions,
       })
       .then((results) => {
         context.whenSent(() => replicas.release(results))
         if (Number.isFinite(quotaBytes) && !chargeQuota(results, context)) return withoutRecords(fetch)
+        const { readable } = visited
         for (const [index, result] of results.entries()) readable[index]!.result = result
         const converted = convertForOldConsumer(readable, context)
-        return converted instanceof Promise
-          ? converted.then(() => responseOf(fetch, requested, request, context))
-          : responseOf(fetch, requested, request, context)
+        return converted instanceof Promise ? converted.then(respond) : respond()
       })
   },
 
@@ -83,16 +86,6 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     }
   },
 })
-
-/** The state of one partition while a fetch is being handled. */
-interface RequestedPartition {
-  readonly session: SessionPartition
-  readonly topic: AuthorizedTopic | undefined
-  /** An error that was determined without reading the replica. */
-  readonly earlyError: ErrorName | undefined
-  readonly toReplica: WithAuthorizedIds<FetchFromReplicas['partitions'][number]> | undefined
-  result: FetchResult | undefined
-}
 
 /** Builds an empty response. The session is not updated, so the next fetch returns the same partitions. */
 function withoutRecords(fetch: FetchContext): MessageInput<FetchResponse> {
@@ -123,7 +116,7 @@ function readerOf(request: FetchRequest, context: RequestContext): Reader {
   return { kind: 'consumer', isolation, mayUseFollower: true, ...(mayRedirect ? { rack: request.rackId } : {}) }
 }
 
-function beginSession(request: FetchRequest, context: RequestContext): FetchContext | ErrorName {
+function beginSession(request: FetchRequest, reader: Reader, context: RequestContext): FetchContext | ErrorName {
   const usesTopicIds = context.apiVersion >= 13
   const targets: FetchTarget[] = []
   for (const { topic, topicId, partitions } of request.topics) {
@@ -151,9 +144,23 @@ function beginSession(request: FetchRequest, context: RequestContext): FetchCont
     isFollower: replicaIdOf(request, context) >= 0,
     targets,
     forgotten,
-    // A sweep also shows the leader that the follower is still in sync.
-    sweepMs: Math.min(request.maxWaitMs, (context.broker.config.replicaLagTimeMaxMs - request.maxWaitMs) / 4),
+    caller: callerOf(request, reader, context),
   })
+}
+
+function callerOf(
+  { maxBytes }: FetchRequest,
+  reader: Reader,
+  { connection, access: { rights } }: RequestContext,
+): FetchCaller {
+  if (reader.kind === 'follower') {
+    const isAllowed = rights.sees('CLUSTER_ACTION', 'CLUSTER', CLUSTER_NAME)
+    return { key: `${connection.id} ${maxBytes < 0} ${reader.brokerId} ${reader.brokerEpoch} ${isAllowed}` }
+  }
+  return {
+    key: `${maxBytes < 0} ${reader.isolation} ${reader.mayUseFollower} ${reader.rack ?? ''}`,
+    mayRead: rights.hasAuthorizer ? (topic) => rights.may('READ', 'TOPIC', topic) : undefined,
+  }
 }
 
 /** Returns the fetching broker's id, which is negative for a consumer. */
@@ -177,7 +184,7 @@ function resolvePartition(
     return { session, topic: undefined, earlyError, toReplica: undefined, result: undefined }
   }
   if (operation === 'CLUSTER_ACTION') context.connection.markAsBroker?.()
-  if (byId) session.topicName = topic.name
+  session.topicName = topic.name
   const earlyError = validatePartition(topic, session, request)
   if (earlyError !== undefined) return { session, topic, earlyError, toReplica: undefined, result: undefined }
   const toReplica = {
@@ -214,29 +221,28 @@ function validatePartition(
 function responseOf(
   fetch: FetchContext,
   requested: readonly RequestedPartition[],
-  request: FetchRequest,
+  reader: Reader,
   context: RequestContext,
 ): MessageInput<FetchResponse> {
   const hints = new LeaderHints(context)
   const byId = context.apiVersion >= 13
   // Followers get no leader endpoints, because they have them from the metadata log.
-  const isReplica = replicaIdOf(request, context) >= 0
+  const isReplica = reader.kind === 'follower'
+  const { replicas } = context.access.topics
   const responses: { topic: string; topicId: string; partitions: PartitionData[] }[] = []
-  for (const [index, partition] of requested.entries()) {
-    const { session, result, earlyError } = partition
+  for (const partition of requested) {
+    const { session, result, earlyError, toReplica } = partition
     const errorName = earlyError ?? result!.errorName
     const sizeBytes = result === undefined ? 0 : fetchedBytesOf(result)
-    const mustInclude = fetch.mustInclude(index, {
+    const summary = {
       hasRecords: sizeBytes > 0,
       hasError: errorName !== 'NONE',
       isDiverging: result?.divergingEpoch !== undefined || result?.preferredReadReplica !== undefined,
       highWatermark: result?.highWatermark ?? -1,
       logStartOffset: result?.logStartOffset ?? -1,
-    })
-    if (!mustInclude) {
-      fetch.swept?.skipIfIdle(session, watcherOf(partition, context))
-      continue
     }
+    const watchIdle = () => toReplica && result && replicas.watchIdle(toReplica, reader, result, session)
+    if (!fetch.mustInclude(session, summary, watchIdle)) continue
     if (errorName === 'NONE') context.recordBytes += sizeBytes
     if (!isReplica && result !== undefined) context.broker.topicMeter?.sentToConsumer(partition.topic!.name, sizeBytes)
     const { topic, topicId } = session.target
@@ -248,10 +254,6 @@ function responseOf(
     group.partitions.push(partitionDataOf(partition, errorName, hints, context))
   }
   return { sessionId: fetch.sessionIdOf(), responses, nodeEndpoints: isReplica ? [] : hints.endpoints() }
-}
-
-function watcherOf({ toReplica, result }: RequestedPartition, context: RequestContext): WatchIdle {
-  return (onChange) => toReplica && result && context.access.topics.replicas.watchIdle(toReplica, result, onChange)
 }
 
 function partitionDataOf(

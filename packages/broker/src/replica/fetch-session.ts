@@ -1,5 +1,6 @@
+import { assert } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
-import type { IdlePartitions } from './idle-partitions.ts'
+import type { EndIdleWatch, IdleWatcher } from './replicas.ts'
 
 /**
  * Identifies a partition in a Fetch: by topic name before version 13, and by topic id from then on. Whichever of the
@@ -34,18 +35,25 @@ export function keyOf({ topic, topicId, partition }: TargetKey): string {
 }
 
 /** A partition in a fetch session: its fetch parameters, and the offsets in the last response. */
-export class SessionPartition {
+export class SessionPartition implements IdleWatcher {
   target: FetchTarget
-  /**
-   * The last known name of the partition's topic, which the fetch identifies by id. It is kept after the topic is
-   * deleted.
-   */
+  /** The last known name of the partition's topic. It is kept after the topic is deleted. */
   topicName: string | undefined
+  /** Set while the partition is in a session. */
+  session: FetchSession | undefined
+  /** The position in the session's read order. */
+  order = 0
+  /** Set while the partition is idle, that is, not on the session's ready list. */
+  endWatch: EndIdleWatch | undefined
   #highWatermark = NOT_ANSWERED
   #logStartOffset = NOT_ANSWERED
 
   constructor(target: FetchTarget) {
     this.target = target
+  }
+
+  wake(): void {
+    this.session?.wake(this)
   }
 
   /**
@@ -67,18 +75,35 @@ export class SessionPartition {
   }
 }
 
+/** The sender of a fetch. A session id is not bound to a connection, so each fetch may have another. */
+export interface FetchCaller {
+  /** Differs between two fetches if the same partition could give them different results. */
+  readonly key: string
+  /** Absent without an authorizer. The application's own authorizer may change its mind at any time. */
+  readonly mayRead?: ((topic: string) => boolean) | undefined
+}
+
+/**
+ * The partitions of one client's fetches. A fetch visits only the ready list. A partition with nothing to report leaves
+ * that list, and puts itself back at its next change.
+ */
 export class FetchSession {
   readonly id: number
   readonly usesTopicIds: boolean
   readonly isFollower: boolean
   readonly createdMs: number
-  /** The session's partitions, in read order. */
   readonly partitions: Map<string, SessionPartition>
   lastUsedMs: number
   /** The epoch that the next fetch must have. */
   epoch = 1
-  /** Set once the session of a follower is large. */
-  idle: IdlePartitions<SessionPartition> | undefined
+  /** The latest fetch, until it has its response. */
+  fetch: { onWake(partition: SessionPartition): void } | undefined
+  /** The partitions that are not idle. It may also hold removed, idle and duplicate entries, which `listReady` drops. */
+  #ready: SessionPartition[] = []
+  /** The topics for which the caller was authorized when their partitions became idle. */
+  readonly #idleTopics = new Map<string, { count: number }>()
+  #callerKey: string | undefined
+  #nextOrder = 0
 
   constructor(options: {
     id: number
@@ -93,36 +118,91 @@ export class FetchSession {
     this.createdMs = options.createdMs
     this.lastUsedMs = options.createdMs
     this.partitions = options.partitions
+    for (const partition of this.partitions.values()) this.#add(partition)
   }
 
-  update(targets: readonly FetchTarget[], forgotten: readonly TargetKey[]): void {
+  /** Applies a request. `lastUsedMs` must still be the time of the previous one. */
+  update(targets: readonly FetchTarget[], forgotten: readonly TargetKey[], caller?: FetchCaller): void {
+    this.fetch = undefined
     for (const target of targets) {
       const key = keyOf(target)
       const known = this.partitions.get(key)
-      const partition = known ?? new SessionPartition(target)
-      if (known === undefined) this.partitions.set(key, partition)
-      else known.target = target
-      this.idle?.activate(partition)
+      if (known === undefined) this.partitions.set(key, this.#add(new SessionPartition(target)))
+      else {
+        known.target = target
+        this.wake(known)
+      }
     }
     for (const key of forgotten.map(keyOf)) {
       const known = this.partitions.get(key)
-      if (known !== undefined) this.idle?.remove(known)
+      if (known !== undefined) this.#remove(known)
       this.partitions.delete(key)
     }
+    if (!this.#isSameCaller(caller)) for (const partition of this.partitions.values()) this.wake(partition)
+    this.#callerKey = caller?.key
+  }
+
+  /** Returns the partitions that a fetch must visit, in read order. */
+  listReady(): SessionPartition[] {
+    this.#ready = this.#ready
+      .filter(({ session, endWatch }) => session === this && endWatch === undefined)
+      .sort((one, other) => one.order - other.order)
+      .filter((partition, index, sorted) => index === 0 || partition !== sorted[index - 1])
+    return [...this.#ready]
+  }
+
+  /** Takes a partition off the ready list until it wakes. */
+  skip(partition: SessionPartition, endWatch: EndIdleWatch): void {
+    partition.endWatch = endWatch
+    this.#countIdle(partition, 1)
+  }
+
+  wake(partition: SessionPartition): void {
+    const { endWatch } = partition
+    if (endWatch === undefined) return
+    partition.endWatch = undefined
+    endWatch(this.lastUsedMs)
+    this.#countIdle(partition, -1)
+    this.#ready.push(partition)
+    this.fetch?.onWake(partition)
   }
 
   moveToEnd(partition: SessionPartition): void {
-    const key = keyOf(partition.target)
-    // A later fetch in the same session may have removed the partition while this fetch was waiting.
-    if (this.partitions.get(key) !== partition) return
-    this.partitions.delete(key)
-    this.partitions.set(key, partition)
-    this.idle?.activate(partition)
+    partition.order = this.#nextOrder
+    this.#nextOrder += 1
   }
 
   close(): void {
-    this.idle?.clear()
-    this.idle = undefined
+    // A waiting fetch takes over the watch of each partition.
+    for (const partition of this.partitions.values()) this.#remove(partition)
+    this.fetch = undefined
+  }
+
+  #isSameCaller(caller: FetchCaller | undefined): boolean {
+    if (caller?.key !== this.#callerKey) return false
+    if (caller?.mayRead === undefined) return true
+    for (const topic of this.#idleTopics.keys()) if (!caller.mayRead(topic)) return false
+    return true
+  }
+
+  #countIdle({ topicName }: SessionPartition, change: number): void {
+    assert(topicName !== undefined, 'an idle partition has a known topic')
+    const known = this.#idleTopics.get(topicName)
+    if (known === undefined) this.#idleTopics.set(topicName, { count: change })
+    else if (known.count + change === 0) this.#idleTopics.delete(topicName)
+    else known.count += change
+  }
+
+  #add(partition: SessionPartition): SessionPartition {
+    partition.session = this
+    this.moveToEnd(partition)
+    this.#ready.push(partition)
+    return partition
+  }
+
+  #remove(partition: SessionPartition): void {
+    this.wake(partition)
+    partition.session = undefined
   }
 }
 

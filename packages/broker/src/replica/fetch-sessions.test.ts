@@ -58,8 +58,9 @@ function setUp(slotCount = 10) {
   /** Responds for all partitions of a fetch. Returns the partitions that had to be sent, and the session id. */
   const answer = (context: FetchContext, newsOf: (partition: number) => PartitionSummary = () => nothingNew) => {
     const sent: number[] = []
-    for (const [index, { target: asked }] of context.partitions.entries()) {
-      if (context.mustInclude(index, newsOf(asked.partition))) sent.push(asked.partition)
+    for (const partition of context.partitions) {
+      const asked = partition.target
+      if (context.mustInclude(partition, newsOf(asked.partition))) sent.push(asked.partition)
     }
     return { sent, sessionId: context.sessionIdOf() }
   }

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@ottla/platform'
 import type { ErrorName } from '@ottla/protocol'
 import {
+  type FetchCaller,
   FetchSession,
   type FetchTarget,
   keyOf,
@@ -8,8 +9,7 @@ import {
   SessionPartition,
   type TargetKey,
 } from './fetch-session.ts'
-import { IdlePartitions } from './idle-partitions.ts'
-import type { FetchInterrupt } from './replicas.ts'
+import type { EndIdleWatch } from './replicas.ts'
 
 /** The session fields of a Fetch request (KIP-227). */
 export interface FetchSessionRequest {
@@ -21,25 +21,28 @@ export interface FetchSessionRequest {
   /** The partitions to fetch. In an incremental fetch, only new or changed ones. */
   readonly targets: readonly FetchTarget[]
   readonly forgotten: readonly TargetKey[]
-  /** How long the fetches of a follower may skip an idle partition. */
-  readonly sweepMs?: number
+  readonly caller?: FetchCaller
 }
 
 /** One fetch request, with or without a session. */
 export interface FetchContext {
-  /** The partitions in read order. Those that returned records last time come last. */
+  /** The partitions that are not idle, in read order. Those that returned records last time come last. */
   readonly partitions: readonly SessionPartition[]
   /** Whether this is a full fetch. An incremental response omits unchanged partitions. */
   readonly isFull: boolean
-  /** Set if the session can skip idle partitions. */
-  readonly interrupt?: FetchInterrupt | undefined
-  /** Set if the fetch reads all partitions of a session that can skip idle ones. */
-  readonly swept?: IdlePartitions<SessionPartition> | undefined
+  /** Whether the session has other partitions, which are idle. */
+  readonly hasSkipped: boolean
+  /** Is called with each of those that changes before the response. */
+  listener?: { onWake(partition: SessionPartition): void }
   /**
-   * Records the result for the partition at `index`, and returns whether it must be in the response. Call it for every
-   * partition before `sessionIdOf`.
+   * Records the result for a partition, and returns whether it must be in the response. Call it for every partition
+   * before `sessionIdOf`. `watchIdle` is called if later fetches may be able to skip the partition.
    */
-  mustInclude(index: number, summary: PartitionSummary): boolean
+  mustInclude(
+    partition: SessionPartition,
+    summary: PartitionSummary,
+    watchIdle?: () => EndIdleWatch | undefined,
+  ): boolean
   /** Returns the session id for the response. A full fetch opens its session only now, after it has succeeded. */
   sessionIdOf(): number
 }
@@ -88,7 +91,7 @@ export class FetchSessions {
     if (session.epoch !== sessionEpoch) return 'INVALID_FETCH_SESSION_EPOCH'
     if (session.usesTopicIds !== usesTopicIds) return 'FETCH_SESSION_TOPIC_ID_ERROR'
     const countBefore = session.partitions.size
-    session.update(claim.targets, claim.forgotten)
+    session.update(claim.targets, claim.forgotten, claim.caller)
     if (session.partitions.size > countBefore && this.partitionCount > partitionLimit(session.isFollower)) {
       // The cache is over its partition limit. The client falls back to full fetches.
       this.#close(sessionId)
@@ -103,9 +106,7 @@ export class FetchSessions {
     session.lastUsedMs = this.#clock.monotonicMs()
     this.#sessions.delete(sessionId)
     this.#sessions.set(sessionId, session)
-    if (claim.isFollower && session.partitions.size >= SKIPPING_PARTITIONS_MIN)
-      session.idle ??= new IdlePartitions(session.partitions.values())
-    return new IncrementalFetch(session, claim.isFollower ? (claim.sweepMs ?? 0) : 0)
+    return new IncrementalFetch(session)
   }
 
   #close(sessionId: number): void {
@@ -177,6 +178,7 @@ export class FetchSessions {
 /** A fetch whose response has every requested partition. It may open a new session. */
 class FullFetch implements FetchContext {
   readonly isFull = true
+  readonly hasSkipped = false
   readonly partitions: readonly SessionPartition[]
   readonly #byKey = new Map<string, SessionPartition>()
   readonly #open: ((partitions: ReadonlyMap<string, SessionPartition>) => number) | undefined
@@ -191,8 +193,8 @@ class FullFetch implements FetchContext {
     this.partitions = [...this.#byKey.values()]
   }
 
-  mustInclude(index: number, summary: PartitionSummary): boolean {
-    this.partitions[index]!.note(summary)
+  mustInclude(partition: SessionPartition, summary: PartitionSummary): boolean {
+    partition.note(summary)
     return true
   }
 
@@ -205,26 +207,40 @@ class IncrementalFetch implements FetchContext {
   readonly isFull = false
   readonly partitions: readonly SessionPartition[]
   readonly #session: FetchSession
-  readonly interrupt: FetchContext['interrupt']
-  readonly swept: FetchContext['swept']
+  readonly hasSkipped: boolean
+  listener?: { onWake(partition: SessionPartition): void }
 
-  constructor(session: FetchSession, sweepMs: number) {
-    const selected = session.idle?.select(session.lastUsedMs, sweepMs)
+  constructor(session: FetchSession) {
     this.#session = session
-    this.partitions = selected?.partitions ?? [...session.partitions.values()]
-    this.interrupt = selected?.interrupt
-    this.swept = selected?.partitions === undefined ? session.idle : undefined
+    this.partitions = session.listReady()
+    this.hasSkipped = this.partitions.length < session.partitions.size
+    session.fetch = this
   }
 
-  mustInclude(index: number, summary: PartitionSummary): boolean {
-    const partition = this.partitions[index]!
+  onWake(partition: SessionPartition): void {
+    this.listener?.onWake(partition)
+  }
+
+  mustInclude(
+    partition: SessionPartition,
+    summary: PartitionSummary,
+    watchIdle?: () => EndIdleWatch | undefined,
+  ): boolean {
+    const session = this.#session
     const hasChanged = partition.note(summary)
     // Move a partition that returned records to the end, or one busy partition would fill every response.
-    if (summary.hasRecords) this.#session.moveToEnd(partition)
+    if (summary.hasRecords) session.moveToEnd(partition)
+    // A later fetch of the session has overtaken this one, and may have other parameters.
+    if (session.fetch !== this) partition.wake()
+    else if (!summary.hasRecords && !summary.hasError && !summary.isDiverging) {
+      const endWatch = watchIdle?.()
+      if (endWatch !== undefined) session.skip(partition, endWatch)
+    }
     return hasChanged
   }
 
   sessionIdOf(): number {
+    if (this.#session.fetch === this) this.#session.fetch = undefined
     return this.#session.id
   }
 }
@@ -238,8 +254,6 @@ const EPOCH_MAX = 0x7fffffff
  * includes partitions that do not exist, because sessions keep those too and report them in every response.
  */
 const PARTITIONS_MAX = 500_000
-/** Reading fewer partitions costs less than the extra request that the first record of a skipped one needs. */
-const SKIPPING_PARTITIONS_MIN = 20
 const EVICTION_MS = 120_000
 
 /**

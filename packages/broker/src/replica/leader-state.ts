@@ -113,7 +113,8 @@ export class LeaderState {
     return brokerId !== this.#brokerId && this.#replicas.includes(brokerId)
   }
 
-  noteFetch(brokerId: number, fetch: FollowerFetch): void {
+  /** Returns whether the fetch is the follower's first, or takes back what an earlier one has reported. */
+  noteFetch(brokerId: number, fetch: FollowerFetch): boolean {
     const { fetchOffset, brokerEpoch, logEndOffset, logStartOffset = -1 } = fetch
     const nowMs = this.#options.nowMs()
     const known = this.#followers.get(brokerId)
@@ -124,6 +125,8 @@ export class LeaderState {
     else if (known !== undefined && fetchOffset >= known.leaderEndOffset) {
       caughtUpMs = Math.max(caughtUpMs, known.fetchedMs)
     }
+    const isReset =
+      known?.brokerEpoch !== brokerEpoch || fetchOffset < known.endOffset || logStartOffset < known.startOffset
     const follower = known ?? this.#addFollower(brokerId)
     follower.endOffset = fetchOffset
     follower.startOffset = logStartOffset
@@ -131,6 +134,25 @@ export class LeaderState {
     follower.caughtUpMs = caughtUpMs
     follower.fetchedMs = nowMs
     follower.leaderEndOffset = logEndOffset
+    return isReset
+  }
+
+  /** Whether a follower is in sync, and would tell this leader nothing new by repeating the given fetch. */
+  knowsFetch(
+    brokerId: number,
+    { fetchOffset, brokerEpoch, logStartOffset = -1 }: Omit<FollowerFetch, 'logEndOffset'>,
+  ): boolean {
+    const follower = this.#followers.get(brokerId)
+    if (follower?.endOffset !== fetchOffset || !this.isInSync(brokerId)) return false
+    return follower.brokerEpoch === brokerEpoch && follower.startOffset === logStartOffset
+  }
+
+  /** Records the last of the fetches that skipped this partition, because the follower was at the log end. */
+  noteSkippedFetch(brokerId: number, fetchOffset: number, fetchedMs: number): void {
+    const follower = this.#followers.get(brokerId)
+    if (follower?.endOffset !== fetchOffset || fetchedMs <= follower.fetchedMs) return
+    follower.caughtUpMs = fetchedMs
+    follower.fetchedMs = fetchedMs
   }
 
   isInSync(brokerId: number): boolean {

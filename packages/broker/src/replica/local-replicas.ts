@@ -3,18 +3,21 @@ import { type ErrorName, KafkaError, type Uuid } from '@ottla/protocol'
 import { type LogManager, NO_GUARD, StorageError, type TimestampedOffset, type VerifiedProducer } from '@ottla/storage'
 import { failedProduce } from './failed-produce.ts'
 import type { Partition } from './partition.ts'
-import { FetchedRecords, PartitionReads, type ReadMemory } from './partition-reads.ts'
-import { endOffsetFor, readLimitOf } from './reader.ts'
+import { FetchedRecords, isIdle, PartitionReads, type ReadMemory } from './partition-reads.ts'
+import { endOffsetFor, type Reader, readLimitOf } from './reader.ts'
 import type { RemoteRecords } from './remote-records.ts'
 import type {
   AlterLogDir,
+  AskedPartition,
   DeleteRecords,
   DeleteRecordsResult,
   DescribeProducersResult,
+  EndIdleWatch,
   EndOffsetForEpoch,
   EndOffsetForEpochResult,
   FetchFromReplicas,
   FetchResult,
+  IdleWatcher,
   ListOffset,
   ListOffsetResult,
   LogDirDescription,
@@ -28,6 +31,7 @@ import type {
 import type { ReplicationCounters } from './replication-metrics.ts'
 import type { ReplicationQuota } from './replication-quota.ts'
 import type { TopicMeter } from './topic-meter.ts'
+import { AppendGroups } from './waits/append-group.ts'
 import { FetchWait, type WaitedPartition } from './waits/fetch-wait.ts'
 
 /** The partitions of this broker, all in the current thread. */
@@ -157,13 +161,15 @@ export class LocalReplicas implements Replicas {
       )
     }
     const memory = ownsMemory ? new SharedMemory(this.#pool, first.records, partitions.length) : undefined
-    return Promise.all(partitions.map((partition) => this.#append(partition, request, memory)))
+    const groups = new AppendGroups()
+    return Promise.all(partitions.map((partition) => this.#append(partition, request, memory, groups)))
   }
 
   #append(
     { topicId, partition, records, guard, startsAtZero, precheck, leaderEpoch = -1 }: ProducedRecords,
     { acks, timeoutMs, origin, raisesEpoch }: ProduceToReplicas,
     memory: SharedMemory | undefined,
+    groups?: AppendGroups,
   ): Promise<ProduceResult> {
     const found = this.get(topicId, partition)
     if (found === undefined) {
@@ -181,15 +187,19 @@ export class LocalReplicas implements Replicas {
       startsAtZero,
       precheck,
       leaderEpoch,
+      groups,
     })
     return count === undefined ? appended : appended.then(count)
   }
 
-  async fetch(request: FetchFromReplicas): Promise<FetchResult[]> {
+  async fetch(initial: FetchFromReplicas): Promise<FetchResult[]> {
+    const { skipped } = initial
+    let request = initial
     const startedMs = this.#clock.monotonicMs()
     let leftMs = request.maxWaitMs
     this.#reads.noteFollower(request)
     for (let isLast = false; ; ) {
+      if (skipped?.hasWoken) request = { ...initial, partitions: skipped.include() }
       const read = this.#reads.read(request)
       const { results, sizeBytes, hasEarlyResult, hasMore } = read instanceof Promise ? await read : read
       if (hasEarlyResult) this.#noteFollowerMisses(request, results)
@@ -197,27 +207,25 @@ export class LocalReplicas implements Replicas {
       const isUrgent = remote === undefined ? hasEarlyResult : await remote.completeFetch(request, results)
       // If a size limit truncated the response, waiting cannot make it larger.
       const isEnough = isUrgent || sizeBytes >= request.minBytes || (sizeBytes > 0 && hasMore)
-      const { interrupt } = request
-      if (isLast || isEnough || leftMs <= 0 || results.length === 0 || interrupt?.isDue)
+      if (isLast || isEnough || leftMs <= 0 || (results.length === 0 && skipped === undefined))
         return this.#recordFetchMetrics(request, results)
-      if (interrupt !== undefined) interrupt.onDue = () => this.endWaits(request.ownerId)
-      const needsRecheck = await this.#wait(request, leftMs, results, sizeBytes)
-      if (interrupt !== undefined) interrupt.onDue = undefined
+      // A skipped partition may have changed while the others were read from disk.
+      const needsRecheck = skipped?.hasWoken || (await this.#wait(request, leftMs, results, sizeBytes))
       this.release(results)
       isLast = !needsRecheck
       if (needsRecheck) leftMs = request.maxWaitMs - (this.#clock.monotonicMs() - startedMs)
     }
   }
 
-  watchIdle(...[asked, result, onChange]: Parameters<Replicas['watchIdle']>): (() => void) | undefined {
+  watchIdle(
+    asked: AskedPartition,
+    reader: Reader,
+    result: FetchResult,
+    watcher: IdleWatcher,
+  ): EndIdleWatch | undefined {
     const partition = this.get(asked.topicId, asked.partition)
-    if (partition === undefined || partition.requestError(result.leaderEpoch) !== undefined) return undefined
-    const { logEndOffset, retainedStartOffset } = partition.log
-    const isCaughtUp = asked.fetchOffset === logEndOffset && result.highWatermark === logEndOffset
-    if (!isCaughtUp || result.logStartOffset !== retainedStartOffset) return undefined
-    const watcher = { onNewBytes: onChange, onChanged: onChange }
-    partition.watch(watcher, 'log-end')
-    return () => partition.unwatch(watcher)
+    if (partition === undefined || !isIdle(partition, asked, reader, result)) return undefined
+    return partition.watchIdle(watcher, reader, asked)
   }
 
   #noteFollowerMisses({ reader, partitions }: FetchFromReplicas, results: readonly FetchResult[]): void {
@@ -375,7 +383,7 @@ export class LocalReplicas implements Replicas {
     results: readonly FetchResult[],
     sizeBytes: number,
   ): Promise<boolean> {
-    const { ownerId, minBytes, reader } = request
+    const { ownerId, minBytes, reader, skipped } = request
     const limit = readLimitOf(reader)
     const partitions: WaitedPartition[] = []
     for (const { topicId, partition, maxBytes, fetchOffset } of request.partitions) {
@@ -399,10 +407,18 @@ export class LocalReplicas implements Replicas {
         clock: this.#clock,
         onEnd: () => {
           this.#forget(wait)
+          if (skipped !== undefined) skipped.onWake = undefined
           if (wait.isExpired) this.#meter?.fetchExpired(reader)
           resolve(wait.needsRecheck)
         },
       })
+      if (skipped !== undefined) {
+        skipped.onWake = (asked) => {
+          const woken = this.get(asked.topicId, asked.partition)
+          if (woken === undefined) wait.end()
+          else wait.add(woken, asked)
+        }
+      }
       const waits = this.#waits.get(ownerId)
       if (waits === undefined) this.#waits.set(ownerId, new Set([wait]))
       else waits.add(wait)

@@ -2,7 +2,7 @@ import type { ErrorName, Uuid } from '@ottla/protocol'
 import { type ReadLimit, ReadResult } from '@ottla/storage'
 import type { Partition } from './partition.ts'
 import { endOffsetFor, type Reader, readLimitOf } from './reader.ts'
-import type { FetchFromReplicas, FetchResult } from './replicas.ts'
+import type { AskedPartition, FetchFromReplicas, FetchResult } from './replicas.ts'
 import type { ReplicationCounters } from './replication-metrics.ts'
 import type { ReplicationQuota } from './replication-quota.ts'
 
@@ -11,8 +11,6 @@ export interface ReadMemory {
   grant(wantedBytes: number, isFollower: boolean): number
   releaseWhole(bytes: number): void
 }
-
-type AskedPartition = FetchFromReplicas['partitions'][number]
 
 /** The most partitions of one fetch that are read from disk concurrently. Appends use the same thread pool. */
 const CONCURRENT_READS_MAX = 4
@@ -90,7 +88,6 @@ export class PartitionReads {
         round.results[index] = early!
         continue
       }
-      // Most partitions of a follower's fetch session are idle, so this case must be cheap.
       const { logEndOffset } = partition.log
       if (reader.kind === 'follower' && (asked.fetchOffset === logEndOffset || this.#isThrottled(partition, reader))) {
         round.results[index] = withoutRecordsOf(partition, reader, logEndOffset)
@@ -265,6 +262,19 @@ function resultWithoutRead(partition: Partition, asked: AskedPartition, reader: 
   const preferredReadReplica = rack === undefined ? undefined : partition.nearestReplica(rack, asked.fetchOffset)
   if (preferredReadReplica !== undefined) return { ...withoutRecordsOf(partition, reader), preferredReadReplica }
   return asked.lastFetchedEpoch === -1 ? undefined : divergenceOf(partition, asked, reader)
+}
+
+/** Whether reading a partition again would return no records, and the same offsets as in `result`. */
+export function isIdle(partition: Partition, asked: AskedPartition, reader: Reader, result: FetchResult): boolean {
+  const { logEndOffset, highWatermark, lastStableOffset } = partition.log
+  const limit = readLimitOf(reader)
+  return (
+    asked.fetchOffset === (limit === 'log-end' ? logEndOffset : highWatermark) &&
+    (limit !== 'last-stable' || lastStableOffset === highWatermark) &&
+    result.highWatermark === highWatermark &&
+    result.logStartOffset === startOffsetFor(partition, reader) &&
+    resultWithoutRead(partition, asked, reader) === undefined
+  )
 }
 
 /** Returns a diverging epoch if the reader has records that this log does not have (KIP-595). */

@@ -14,9 +14,11 @@ import type {
 import { failedProduce } from './failed-produce.ts'
 import { type BrokerStates, type IsrProposal, LeaderState } from './leader-state.ts'
 import { resultOfLinkedWrite } from './linked-writes.ts'
+import type { Reader } from './reader.ts'
 import { nextRole, type ReplicaRole, type RoleEvent } from './replica-role.ts'
-import type { DeleteRecordsResult, ProduceResult } from './replicas.ts'
+import type { AskedPartition, DeleteRecordsResult, EndIdleWatch, IdleWatcher, ProduceResult } from './replicas.ts'
 import { isThrottled } from './replication-quota.ts'
+import type { AppendGroup, AppendGroups } from './waits/append-group.ts'
 import { DeleteWaits } from './waits/delete-waits.ts'
 import { DiskWaits } from './waits/disk-waits.ts'
 import { ProduceWaits } from './waits/produce-waits.ts'
@@ -34,9 +36,9 @@ const RESIGN_BACKOFF_MS = 10_000
 export interface PartitionWatcher {
   /**
    * Called when about `sizeBytes` more bytes have become readable for the waiting fetch, for example because the high
-   * watermark advanced.
+   * watermark advanced. `group` has the other appends of the same request.
    */
-  onNewBytes(partition: Partition, sizeBytes: number): void
+  onNewBytes(partition: Partition, sizeBytes: number, group?: AppendGroup): void
   /** Called when the partition is moved, deleted or gets a new leader, which invalidates earlier reads. */
   onChanged(partition: Partition): void
 }
@@ -103,6 +105,8 @@ export class Partition {
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
   readonly #followers = new Set<PartitionWatcher>()
+  /** The entries of fetch sessions that skip this partition until it changes. */
+  readonly #idleWatchers: IdleWatcher[] = []
   readonly #diskWaits: DiskWaits
   readonly #produceWaits: ProduceWaits
   readonly #deleteWaits: DeleteWaits
@@ -130,6 +134,7 @@ export class Partition {
     this.#deleteWaits = new DeleteWaits(options.clock)
     this.#image = options.image
     this.#settings = options.settings
+    options.log.onChange(() => this.#wakeIdle())
     this.#takeRole()
   }
 
@@ -261,6 +266,7 @@ export class Partition {
       startsAtZero?: boolean | undefined
       precheck?: Precheck | undefined
       leaderEpoch?: number
+      groups?: AppendGroups | undefined
     },
   ): Promise<ProduceResult> {
     const { acks, timeoutMs, memory, guard, startsAtZero, precheck, origin = 'client', raisesEpoch } = options
@@ -281,6 +287,7 @@ export class Partition {
       startsAtZero,
       precheck,
     })
+    const group = options.groups?.join(this.log)
     return new Promise((resolve, reject) => {
       // A coordinator must know the outcome of its write before it loads the log again.
       const wait = origin === 'client' ? this.#diskWaits.addAppend(resolve) : undefined
@@ -288,8 +295,9 @@ export class Partition {
         .then((result) => {
           if (wait !== undefined) this.#diskWaits.endAppend(wait)
           if (result.errorName === 'KAFKA_STORAGE_ERROR') this.#onWriteFailed(result)
+          if (result.errorName === 'NONE' && !result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes, group)
+          group?.leave()
           if (result.errorName !== 'NONE') return resolve(result)
-          if (!result.isDuplicate) this.#onAppended(result.lastOffset, sizeBytes)
           // The next leader must have every record that is acknowledged during a handover.
           if (acks === -1 || (acks === 1 && this.#inSync.isHandingOver))
             return resolve(this.#whenReplicated(result, timeoutMs))
@@ -355,6 +363,7 @@ export class Partition {
 
   /** Called repeatedly while the log directory is stalled. */
   onStalled(): void {
+    this.#wakeIdle()
     this.#diskWaits.failAll()
     this.#resign(1)
   }
@@ -374,8 +383,8 @@ export class Partition {
     const { logEndOffset } = this.log
     // A follower that is ahead of the leader has diverged, so its offset says nothing about this log.
     if (leading === undefined || fetchOffset > logEndOffset) return
-    leading.noteFetch(brokerId, { fetchOffset, brokerEpoch, logEndOffset, logStartOffset })
-    // Skip idle partitions, because a fetch can call this method for all partitions of its session.
+    // The follower's session must correct a delayed fetch of an old connection, and a consumer may get a nearer replica.
+    if (leading.noteFetch(brokerId, { fetchOffset, brokerEpoch, logEndOffset, logStartOffset })) this.#wakeIdle()
     if (this.log.highWatermark < logEndOffset) this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
     const { highWatermark } = this.log
@@ -475,8 +484,39 @@ export class Partition {
     this.#followers.delete(watcher)
   }
 
+  /**
+   * Calls the watcher at the next change, before any waiting fetch is notified of it. Returns the function that ends the
+   * watch, or `undefined` for a follower whose fetches this leader still needs to see.
+   */
+  watchIdle(
+    watcher: IdleWatcher,
+    reader: Reader,
+    { fetchOffset, logStartOffset = -1 }: AskedPartition,
+  ): EndIdleWatch | undefined {
+    const leading = this.#leading
+    if (
+      reader.kind === 'follower' &&
+      !leading?.knowsFetch(reader.brokerId, { fetchOffset, logStartOffset, brokerEpoch: reader.brokerEpoch })
+    )
+      return undefined
+    const watchers = this.#idleWatchers
+    watchers.push(watcher)
+    return (fetchedMs) => {
+      const index = watchers.lastIndexOf(watcher)
+      assert(index >= 0, 'an idle watch ends once')
+      if (index === watchers.length - 1) watchers.pop()
+      else watchers.splice(index, 1)
+      if (reader.kind === 'follower') leading?.noteSkippedFetch(reader.brokerId, fetchOffset, fetchedMs)
+    }
+  }
+
+  #wakeIdle(): void {
+    const watchers = this.#idleWatchers
+    for (let index = watchers.length - 1; index >= 0; index -= 1) watchers[index]?.wake()
+  }
+
   get watcherCount(): number {
-    return this.#consumers.size + this.#followers.size
+    return this.#consumers.size + this.#followers.size + this.#idleWatchers.length
   }
 
   #takeRole(): void {
@@ -493,6 +533,7 @@ export class Partition {
   }
 
   #onEvent(event: RoleEvent): void {
+    this.#wakeIdle()
     const name = nextRole(this.#role.name, event)
     if (name !== 'leader') {
       if (this.isLeader) this.#handedOver = this.failedWrites
@@ -529,12 +570,12 @@ export class Partition {
     if (!this.hasUnreplicatedAcks && !this.isHandoverFutile) this.#resign()
   }
 
-  #onAppended(lastOffset: number, sizeBytes: number): void {
-    this.#notifyNewBytes(this.#followers, sizeBytes)
+  #onAppended(lastOffset: number, sizeBytes: number, group?: AppendGroup): void {
+    this.#notifyNewBytes(this.#followers, sizeBytes, group)
     if (this.#leading !== undefined) this.#advanceHighWatermark(this.#leading)
     // These records may already be committed: one disk write can complete several appends, and the first of them
     // advances the high watermark for all.
-    if (this.log.highWatermark > lastOffset) this.#notifyNewBytes(this.#consumers, sizeBytes)
+    if (this.log.highWatermark > lastOffset) this.#notifyNewBytes(this.#consumers, sizeBytes, group)
     else this.#uncommittedBytes += sizeBytes
   }
 
@@ -591,8 +632,8 @@ export class Partition {
     if (!this.#deleteWaits.isEmpty) this.#deleteWaits.settle(leading.lowWatermark(this.log.servedStartOffset))
   }
 
-  #notifyNewBytes(watchers: ReadonlySet<PartitionWatcher>, sizeBytes: number): void {
-    for (const watcher of watchers) watcher.onNewBytes(this, sizeBytes)
+  #notifyNewBytes(watchers: ReadonlySet<PartitionWatcher>, sizeBytes: number, group?: AppendGroup): void {
+    for (const watcher of watchers) watcher.onNewBytes(this, sizeBytes, group)
   }
 
   /** The number of in-sync replicas above the minimum for acks=all, or `undefined` on a follower. */

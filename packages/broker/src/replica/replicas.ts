@@ -4,8 +4,8 @@ import type { FileRange, Precheck, TimestampedOffset, VerifiedProducer } from '@
 import type { Reader } from './reader.ts'
 
 /**
- * The interface to this broker's partitions. It passes only plain data and bytes, with no shared objects or callbacks
- * into a connection, so that the partitions could live in another thread. Calls take effect in the order in which they
+ * The interface to this broker's partitions. Apart from the watches of fetch sessions, it passes only plain data and
+ * bytes, and no callbacks into a connection. Calls take effect in the order in which they
  * are made, before their promises resolve.
  */
 export interface Replicas {
@@ -30,14 +30,10 @@ export interface Replicas {
   /** Deletes records, and resolves when the followers have deleted them too, or at the timeout. */
   deleteRecords(requests: readonly DeleteRecords[], timeoutMs: number): Promise<DeleteRecordsResult[]>
   /**
-   * Calls `onChange` at each event that would end a follower's waiting fetch, until the returned function is called.
-   * Returns undefined if the partition has changed since the result, or has records that are not committed.
+   * Lets a fetch session skip a partition until it changes. Returns `undefined` if the next fetch must read it, because
+   * it could have records or another result.
    */
-  watchIdle(
-    asked: PartitionId & { readonly fetchOffset: number },
-    result: FetchResult,
-    onChange: () => void,
-  ): (() => void) | undefined
+  watchIdle(asked: AskedPartition, reader: Reader, result: FetchResult, watcher: IdleWatcher): EndIdleWatch | undefined
   /** Completes the waiting fetches that were made with this `ownerId`, using the records that are available now. */
   endWaits(ownerId: number): void
   /**
@@ -97,35 +93,49 @@ export interface ProduceResult {
   readonly logStartOffset: number
 }
 
+export interface AskedPartition extends PartitionId {
+  /** -1 skips the leader epoch check. */
+  readonly currentLeaderEpoch: number
+  readonly fetchOffset: number
+  /** -1 skips the divergence check (KIP-595). */
+  readonly lastFetchedEpoch: number
+  /** The follower's log start offset. */
+  readonly logStartOffset?: number
+  readonly maxBytes: number
+}
+
 export interface FetchFromReplicas {
   readonly maxWaitMs: number
   readonly minBytes: number
   readonly maxBytes: number
   readonly reader: Reader
-  readonly partitions: readonly (PartitionId & {
-    /** -1 skips the leader epoch check. */
-    readonly currentLeaderEpoch: number
-    readonly fetchOffset: number
-    /** -1 skips the divergence check (KIP-595). */
-    readonly lastFetchedEpoch: number
-    /** The follower's log start offset. */
-    readonly logStartOffset?: number
-    readonly maxBytes: number
-  })[]
+  readonly partitions: readonly AskedPartition[]
   /** Whether results may have a file `range` instead of records. */
   readonly takesRanges?: boolean
   /** If set, file ranges count only against this limit of all results, and not against `maxBytes`. */
   readonly maxBytesWithRanges?: number
   /** Identifies the caller for `endWaits`, usually by connection id. */
   readonly ownerId: number
-  readonly interrupt?: FetchInterrupt | undefined
+  readonly skipped?: SkippedPartitions | undefined
 }
 
-/** Ends a fetch early, because a partition that it skips has changed. The fetch sets `onDue` while it waits. */
-export interface FetchInterrupt {
-  isDue: boolean
-  onDue: (() => void) | undefined
+/** The idle partitions of a session. They are not in a fetch's `partitions`, and join it when they change. */
+export interface SkippedPartitions {
+  /** Whether partitions have changed that the fetch does not have yet. */
+  readonly hasWoken: boolean
+  /** Returns all partitions of the fetch including those, in read order. The results belong to the last such list. */
+  include(): readonly AskedPartition[]
+  /** The fetch sets this while it waits. */
+  onWake: ((asked: AskedPartition) => void) | undefined
 }
+
+export interface IdleWatcher {
+  /** Must end the watch, and must not read the partition. */
+  wake(): void
+}
+
+/** Takes the monotonic time of the session's last fetch, until which a follower counts as caught up. */
+export type EndIdleWatch = (fetchedMs: number) => void
 
 export interface FetchResult {
   readonly errorName: ErrorName

@@ -28,7 +28,7 @@ export const topicMetrics = defineMetrics({
   ),
   fetchRequests: ofTopic(
     'kafka_server_fetch_requests_total',
-    'Reads of a partition, by consumers and followers.',
+    'Reads of a partition, by consumers and followers. A fetch session does not read its idle partitions.',
     'TotalFetchRequests',
   ),
   failedFetchRequests: ofTopic(

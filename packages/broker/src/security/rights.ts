@@ -26,6 +26,10 @@ export class Rights {
     this.#authorizer = authorizer
   }
 
+  get hasAuthorizer(): boolean {
+    return this.#authorizer !== undefined
+  }
+
   /** Whether the caller has a permission that its request needs. A denial is audited. */
   may(operation: AclOperation, resourceType: ResourceType, name: string): boolean {
     return this.#authorizer === undefined || this.#ask(operation, resourceType, name, true)

@@ -183,6 +183,19 @@ export class LocalLog {
     return this.#writer.queuedBytes
   }
 
+  /** Whether the latest append must wait for more than its own write. */
+  get isAppendDelayed(): boolean {
+    return this.#appendQueue.isHeld || this.#writer.isDelayed
+  }
+
+  /**
+   * Sets the one listener that is called when an offset or the settings of this log change, or when it fails. It is called
+   * in the middle of the change, and must not use the log.
+   */
+  onChange(listener: () => void): void {
+    this.state.onChange = listener
+  }
+
   /** The error that took this log offline, or undefined while it is online. */
   get failure(): StorageError | undefined {
     return this.state.failure
@@ -208,6 +221,7 @@ export class LocalLog {
   setConfig(config: LogConfig): void {
     const wasTiered = this.state.config.isTiered === true
     this.state.config = config
+    this.state.onChange?.()
     // Turning tiering off discards the remote records.
     if (wasTiered && config.isTiered !== true) this.incrementLogStartOffset(this.logStartOffset)
     // Without a checkpoint entry, the next start would look for the records below the local log in remote storage.
@@ -334,6 +348,7 @@ export class LocalLog {
     if (next <= state.highWatermark) return false
     state.highWatermark = next
     state.producers.advanceHighWatermark(next)
+    state.onChange?.()
     return true
   }
 
@@ -593,6 +608,7 @@ export class LocalLog {
         other.state.areRemoteEpochsLost = old.areRemoteEpochsLost
         other.state.damage.isDoubtful = old.damage.isDoubtful
         other.state.moveStart(old.retainedStartOffset)
+        other.state.onChange = old.onChange
         this.state = other.state
         this.#writer = other.#writer
         this.flusher = other.flusher

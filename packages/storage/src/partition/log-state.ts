@@ -83,6 +83,8 @@ export class LogState {
   /** The log start offset to checkpoint during a truncation, while the segment files do not reflect it. */
   #keptStart: number | undefined
   failure: StorageError | undefined
+  /** See `LocalLog.onChange`. */
+  onChange: (() => void) | undefined
   #syncFolder: LoadedLog['syncFolder']
   #folderSyncing: Promise<void> | undefined
   #isFolderSyncedEarly = false
@@ -207,6 +209,7 @@ export class LogState {
     this.areRemoteEpochsLost &&= this.remoteStartOffset !== undefined
     this.logStartOffset = Math.max(this.logStartOffset, offset)
     this.epochs.truncateFromStart(offset)
+    this.onChange?.()
   }
 
   /** Advances only the local start, because the records below `offset` are in remote storage. */
@@ -214,6 +217,7 @@ export class LogState {
     if (offset <= this.logStartOffset) return
     this.remoteStartOffset = this.retainedStartOffset
     this.logStartOffset = offset
+    this.onChange?.()
   }
 
   /** Stores the checksums of the transaction indexes, also for segments that are about to join the log. */
@@ -244,6 +248,7 @@ export class LogState {
   giveUp(error: StorageError): void {
     if (this.failure !== undefined) return
     this.failure = error
+    this.onChange?.()
     this.recent.clear()
     this.environment.logger.error({ path: this.path, kind: error.kind, error }, 'log is offline')
   }

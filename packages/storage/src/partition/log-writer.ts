@@ -98,6 +98,13 @@ export class LogWriter {
     return this.#queuedBytes
   }
 
+  /** Whether the append that was queued last must wait for an earlier write, a roll or an fsync. */
+  get isDelayed(): boolean {
+    const { segments, config } = this.#state
+    if (this.#isWorking && this.#queue.length > 1) return true
+    return !segments.active.isCreated || this.#mustSyncFirst || config.flushMessages < Number.POSITIVE_INFINITY
+  }
+
   /** Resolves when the queue is empty and no write is in flight. */
   async idle(): Promise<void> {
     while (this.#isWorking || this.#queue.length > 0) {
@@ -338,6 +345,7 @@ export class LogWriter {
       this.#planRoll(offset, { resolve, reject })
     })
     state.logEndOffset = offset
+    state.onChange?.()
   }
 
   #planRoll(baseOffset: number, waiting?: Required<Pick<PendingRoll, 'resolve' | 'reject'>>): Segment {
@@ -488,6 +496,7 @@ export class LogWriter {
       for (const { records, baseOffset, lastOffset } of gathered)
         state.recent.add(records, baseOffset, lastOffset, nowMs)
       state.logEndOffset = last.endOffset
+      state.onChange?.()
     }
     if (group.length === 1) this.#queue.shift()
     else this.#queue.splice(0, group.length)

@@ -214,6 +214,7 @@ function setEnd(state: LogState, offset: number): void {
   state.highWatermark = Math.min(state.highWatermark, offset)
   state.logStartOffset = Math.min(state.logStartOffset, offset)
   state.recent.clear()
+  state.onChange?.()
 }
 
 async function removeSegment(state: LogState, segment: Segment, aside?: Aside): Promise<void> {

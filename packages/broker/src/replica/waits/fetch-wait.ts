@@ -1,6 +1,8 @@
 import { assert, type Clock, type Timer } from '@ottla/platform'
 import type { ReadLimit } from '@ottla/storage'
 import type { Partition, PartitionWatcher } from '../partition.ts'
+import type { AskedPartition } from '../replicas.ts'
+import type { AppendGroup } from './append-group.ts'
 
 /**
  * A fetch that is waiting for `minBytes`. The wait ends when enough bytes have arrived, a partition changes, it times
@@ -14,7 +16,9 @@ export class FetchWait implements PartitionWatcher {
   readonly ownerId: number
   /** Whether the wait timed out. */
   isExpired = false
-  readonly #partitions: readonly WaitedPartition[]
+  /** The size limit of each partition. */
+  readonly #partitions = new Map<Partition, number>()
+  readonly #limit: ReadLimit
   readonly #onEnd: () => void
   readonly #timer: Timer
   #missingBytes: number
@@ -34,7 +38,7 @@ export class FetchWait implements PartitionWatcher {
     onEnd: () => void
   }) {
     this.ownerId = options.ownerId
-    this.#partitions = options.partitions
+    this.#limit = options.limit
     this.#missingBytes = options.missingBytes
     this.#committed = options.limit === 'last-stable' ? { stableOffsets: new Map(), heldBack: new Set() } : undefined
     this.#onEnd = options.onEnd
@@ -42,7 +46,8 @@ export class FetchWait implements PartitionWatcher {
       this.isExpired = true
       this.end()
     })
-    for (const { partition } of this.#partitions) {
+    for (const { partition, maxBytes } of options.partitions) {
+      this.#partitions.set(partition, maxBytes)
       partition.watch(this, options.limit)
       if (this.#committed === undefined) continue
       const { lastStableOffset, highWatermark } = partition.log
@@ -51,24 +56,36 @@ export class FetchWait implements PartitionWatcher {
     }
   }
 
+  /** Adds a partition that had no records after `fetchOffset` and no open transaction when the wait began. */
+  add(partition: Partition, { maxBytes, fetchOffset }: AskedPartition): void {
+    this.#partitions.set(partition, maxBytes)
+    this.#committed?.stableOffsets.set(partition, fetchOffset)
+    partition.watch(this, this.#limit)
+  }
+
   /** Whether the wait ended without an exact byte count, so that the fetch must read again to see if it has enough. */
   get needsRecheck(): boolean {
     return this.#needsRecheck
   }
 
-  onNewBytes(partition: Partition, sizeBytes: number): void {
-    if (this.#committed !== undefined && this.#isHeldBack(partition, this.#committed)) return
-    const waited = this.#partitions.find((each) => each.partition === partition)
-    assert(waited !== undefined, 'a fetch is notified only by the partitions that it waits for')
-    this.#missingBytes -= Math.min(sizeBytes, waited.maxBytes)
-    if (this.#missingBytes <= 0) this.end()
+  onNewBytes(partition: Partition, sizeBytes: number, group?: AppendGroup): void {
+    if (this.#committed !== undefined && this.#isHeldBack(partition, this.#committed, group)) return
+    const maxBytes = this.#partitions.get(partition)
+    assert(maxBytes !== undefined, 'a fetch is notified only by the partitions that it waits for')
+    this.#missingBytes -= Math.min(sizeBytes, maxBytes)
+    if (this.#missingBytes <= 0) this.#endAfter(group)
+  }
+
+  #endAfter(group: AppendGroup | undefined): void {
+    if (group === undefined) this.end()
+    else group.hold(this)
   }
 
   /**
    * Whether an open transaction holds the last stable offset back, so that new bytes cannot be counted as readable.
    * Also ends the wait if the last stable offset has advanced.
    */
-  #isHeldBack(partition: Partition, { stableOffsets, heldBack }: CommittedView): boolean {
+  #isHeldBack(partition: Partition, { stableOffsets, heldBack }: CommittedView, group?: AppendGroup): boolean {
     const { lastStableOffset, highWatermark } = partition.log
     if (lastStableOffset === highWatermark && !heldBack.has(partition)) return false
     heldBack.add(partition)
@@ -76,7 +93,7 @@ export class FetchWait implements PartitionWatcher {
     assert(offsetAtStart !== undefined, 'a fetch is notified only by the partitions that it waits for')
     if (lastStableOffset > offsetAtStart) {
       this.#needsRecheck = true
-      this.end()
+      this.#endAfter(group)
     }
     return true
   }
@@ -89,7 +106,7 @@ export class FetchWait implements PartitionWatcher {
     if (this.#isOver) return
     this.#isOver = true
     this.#timer.cancel()
-    for (const { partition } of this.#partitions) partition.unwatch(this)
+    for (const partition of this.#partitions.keys()) partition.unwatch(this)
     this.#onEnd()
   }
 }

@@ -33,7 +33,7 @@ it.each(['-1', '1000'])(
       const assignments = PARTITIONS.map((partitionIndex) => ({ partitionIndex, brokerIds: [1, 2] }))
       const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments }
       const { topicId } = (await leader.send(createTopicsApi, { topics: [topic], timeoutMs: 20_000 })).topics[0]!
-      // A request times out if it has to wait for the next sweep.
+      // A request times out if it has to wait for the end of the follower's fetch.
       const timeoutMs = WAIT_MS / 10
       const write = async (index: number) => {
         const topicData = [{ topicId, partitionData: [{ index, records: batchOf(1) }] }]
@@ -49,7 +49,7 @@ it.each(['-1', '1000'])(
       noted.mockClear()
       await keepBusy(30)
       expect(countVisits(0)).toBeGreaterThanOrEqual(30)
-      expect(countVisits(20)).toBeOneOf([2, 3, 4])
+      expect(countVisits(20)).toBe(0)
       for (const partitionIndex of [1, 2, 3]) {
         await write(10 + partitionIndex)
         const topics = [{ name: 't', partitions: [{ partitionIndex, offset: 1 }] }]
@@ -66,16 +66,19 @@ it('stops watching partitions that are forgotten or listed again, and those of a
   const sessions = new FetchSessions({ slotCount: 1, clock, random })
   const targets = PARTITIONS.map((partition) => ({ topic: 't', partition }))
   const begin = (claim: object) =>
-    sessions.begin({ isFollower: true, targets: [], forgotten: [], sweepMs: 500, ...claim } as never) as Exclude<
+    sessions.begin({ isFollower: true, targets: [], forgotten: [], ...claim } as never) as Exclude<
       ReturnType<typeof sessions.begin>,
       string
     >
   const sessionId = begin({ sessionId: 0, sessionEpoch: 0, targets }).sessionIdOf()
-  const sweep = begin({ sessionId, sessionEpoch: 1 })
+  const first = begin({ sessionId, sessionEpoch: 1 })
   const watched = new Set()
   const skipAll = () => {
-    for (const one of sweep.partitions)
-      sweep.swept!.skipIfIdle(one, () => watched.add(one) && (() => watched.delete(one)))
+    const summary = { hasRecords: false, hasError: false, isDiverging: false, highWatermark: 0, logStartOffset: 0 }
+    for (const one of first.partitions) {
+      one.topicName = 't'
+      first.mustInclude(one, summary, () => watched.add(one) && (() => watched.delete(one)))
+    }
   }
   skipAll()
   const next = begin({ sessionId, sessionEpoch: 2, targets: [targets[3]], forgotten: [targets[4]] })
