@@ -131,6 +131,23 @@ describe('a leader that its followers cannot reach', () => {
       expect(linesWith(stage, 'steps aside')).toHaveLength(1)
     }))
 
+  it('does not blame itself if its followers fetch nothing because their disks hang', () =>
+    play(async (stage) => {
+      for (const id of [1, 2]) stage.cluster.node(id).node.disk.faults.hang({ path: /^\/data\/t-/ })
+      expect(await stage.write(3, 'second')).toBe('REQUEST_TIMED_OUT')
+      await stage.world.sleep(5_000)
+      expect(linesWith(stage, ' aside')).toEqual([])
+    }))
+
+  it('returns on trial after ten minutes without a ping', { tags: 'long' }, () =>
+    play(async (stage) => {
+      block(stage, 3)
+      await stage.world.sleep(600_000)
+      expect(await stage.state()).toBe('1: 1,2')
+      await stage.until('1: 1,2,3')
+    }),
+  )
+
   it.each<[string, (stage: ReplicaStage) => void]>([
     ['one follower reaches it', (stage) => block(stage, 3, [1])],
     ['its followers are dead', ({ cluster }) => [1, 2].map((id) => cluster.node(id).crash())],

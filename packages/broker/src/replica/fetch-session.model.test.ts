@@ -64,7 +64,7 @@ class History {
     const readers = READERS.map((reader, index) => this.#read(reader, this.#world.random.fork(`reader ${index}`)))
     for (let step = 0; step < STEPS; step += 1) {
       await this.#causeEvent(admin, random, step)
-      await this.#world.sleep(random.integer(600))
+      await this.#world.sleep(random.between([0, 600]))
       const { topics } = await admin.send(metadataApi, { topics: null })
       states.push(topics[0]?.partitions.map(({ leaderId, isrNodes }) => `${leaderId}:[${isrNodes}]`).join() ?? '')
     }
@@ -119,9 +119,9 @@ class History {
         world.after(random.pick([500, 4_000]), 'heal', () => world.network.heal())
       },
       () => {
-        const ops = [{ key: 'consumer_byte_rate', value: 300, remove: random.chance(0.5) }]
+        const ops = [{ key: 'consumer_byte_rate', value: 100, remove: random.chance(0.5) }]
         return admin.send(alterClientQuotasApi, {
-          entries: [{ entity: [{ entityType: 'user', entityName: null }], ops }],
+          entries: [{ entity: [{ entityType: 'client-id', entityName: null }], ops }],
         })
       },
       async () => {
@@ -133,7 +133,7 @@ class History {
   }
 
   async #read({ brokerId, versionMax, fields }: (typeof READERS)[number], random: SeededRandom): Promise<string[]> {
-    const connection = await this.#cluster.connect(brokerId)
+    const connection = await this.#cluster.node(brokerId).connect(JSON.stringify(fields))
     const transcript: string[] = []
     const moved = new Map<number, number>()
     let [topicId, sessionId, sessionEpoch] = ['', 0, 0]
@@ -162,7 +162,7 @@ class History {
         for (const batch of batches(records ?? new Uint8Array())) moved.set(data.partitionIndex, batch.lastOffset + 1)
         transcript.push(`${errorNameOf(errorCode)} ${records?.length} ${JSON.stringify(data)}`)
       }
-      await this.#world.sleep(random.integer(400))
+      await this.#world.sleep(random.between([0, 400]))
     }
     return transcript
   }
@@ -174,6 +174,9 @@ async function play(seed: number): Promise<string[][]> {
   world.network.setQuality({ latencyMs: [0.3, 0.3], bytesPerMs: Number.POSITIVE_INFINITY })
   const settingsOf = (id: number) => ({ ...SETTINGS, 'broker.rack': `rack-${id}` })
   const cluster = await SimulatedCluster.prepare(world, { controllerIds: [1], brokerIds: [1, 2], settingsOf })
+  const fixed = [2, 2] as const
+  for (const { node } of cluster.nodes.values())
+    node.disk.latency = { read: fixed, write: fixed, sync: fixed, name: fixed, stall: fixed, stallProbability: 0 }
   const history = new History(world, cluster)
   await world.run(() => history.play())
   return history.transcripts
@@ -199,6 +202,7 @@ it('sends the responses of a full scan at the same times, and makes the same ISR
     /1:\[1\]/,
     /2:\[/,
     /firstOffset/,
+    /throttled for [1-9]/,
     /logStartOffset":[1-9]/,
   ])
     expect(seen).toMatch(situation)

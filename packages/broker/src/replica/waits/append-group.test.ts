@@ -40,3 +40,15 @@ it('does not wait for logs that must roll a segment first', async () => {
   await fetchDuringProduce(served, ['slow', 'orders'], 0)
   expect(await fetchDuringProduce(served, ['slow', 'orders'], 1)).toEqual(PARTITIONS.map(() => 'orders'))
 })
+
+it('does not wait for logs whose earlier writes hang', async () => {
+  const served = await ServedBroker.start('hanging logs')
+  for (const name of ['orders', 'slow']) await served.createTopic(name, PARTITIONS.length)
+  await fetchDuringProduce(served, ['slow', 'orders'], 0)
+  served.world.after(5_000, 'the disk responds', served.simulated.node.disk.faults.hang({ path: /slow-/ }))
+  const partitionData = PARTITIONS.map((index) => ({ index, records: batchOf(1) }))
+  const other = await served.world.run(() => served.simulated.connect())
+  const earlier = other.send(produceApi, { acks: 1, topicData: [{ name: 'slow', partitionData }] }, { versionMax: 12 })
+  expect(await fetchDuringProduce(served, ['slow', 'orders'], 1)).toEqual(PARTITIONS.map(() => 'orders'))
+  await served.world.run(() => earlier)
+})
