@@ -162,3 +162,9 @@ export function findColumn<C extends { readonly name: string }>(columns: readonl
   const lower = name.toLowerCase()
   return columns.find((one) => one.name === name) ?? columns.find((one) => one.name.toLowerCase() === lower)
 }
+
+/** Runs a query with a small result, and returns its values as strings. */
+export async function queryTexts(connection: Connection, sql: string): Promise<string[][]> {
+  const rows = await (await connection.openCursor(sql)).read(2 ** 31 - 1)
+  return rows.map((row) => row.map((cell) => String(cell ?? '')))
+}

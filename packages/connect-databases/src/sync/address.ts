@@ -73,9 +73,3 @@ export async function withConnection<T>(
     await connection.close()
   }
 }
-
-/** Runs a query with a small result, and returns its values as strings. */
-export async function queryTexts(connection: Connection, sql: string): Promise<string[][]> {
-  const rows = await (await connection.openCursor(sql)).read(2 ** 31 - 1)
-  return rows.map((row) => row.map((cell) => String(cell ?? '')))
-}

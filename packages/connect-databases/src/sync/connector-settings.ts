@@ -42,8 +42,19 @@ export function addressOfSource(settings: Properties): DatabaseAddress {
   return parseAddress(('slot.name' in settings ? postgresKind : mysqlKind).urlOf(settings))
 }
 
-export function sourceSettings(name: string): Properties {
+/** The settings of a source that need a sink of this release. `ottla sync update` adds them to an older sync. */
+export function liveSettings(name: string, isIceberg: boolean): Properties {
   return {
+    'copy.alter.mode': isIceberg ? 'without_defaults' : 'always',
+    'copy.sink.connectors': namesOf(name).sink,
+    'incremental.snapshot.chunk.size': '4096',
+  }
+}
+
+export function sourceSettings(name: string, isIceberg: boolean): Properties {
+  return {
+    ...liveSettings(name, isIceberg),
+    'copy.column.types': String(!isIceberg),
     'topic.prefix': namesOf(name).topicPrefix,
     'copy.exact': 'true',
     'skipped.operations': 'none',

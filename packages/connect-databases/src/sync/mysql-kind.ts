@@ -1,8 +1,7 @@
 import { randomInt } from 'node:crypto'
 import { mysql } from '../mysql/mysql-dialect.ts'
 import { backQuoted } from '../mysql/mysql-text.ts'
-import { type Connection, quoteTable } from '../sql/database.ts'
-import { queryTexts } from './address.ts'
+import { type Connection, queryTexts, quoteTable } from '../sql/database.ts'
 import { escapePattern, formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
 
 const TABLES = `SELECT table_schema, table_name, table_rows FROM information_schema.tables

@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ConfigError, type Properties } from '@ottla/connect'
 import { usedParameters } from '../jdbc/jdbc-database.ts'
+import { queryTexts } from '../sql/database.ts'
 import { SqlError } from '../sql/sql-error.ts'
-import { type DatabaseAddress, queryTexts, withConnection } from './address.ts'
+import { type DatabaseAddress, withConnection } from './address.ts'
 import { listUnused } from './address-parameters.ts'
 import {
   copyNameOf,
@@ -53,7 +54,7 @@ export async function planSync({ name, from, to, replaces, kafka, overrides }: S
   const isIceberg = 'catalog' in to
   return withConnection(from, async (connection) => {
     const own = await kind.settingsFor(connection, { address: from, slot, topicPrefix, kafka })
-    const source = { ...own, ...sourceSettings(name), ...overrides.source }
+    const source = { ...own, ...sourceSettings(name, isIceberg), ...overrides.source }
     const tables = selectTables(await kind.listTables(connection), source)
     const target = isIceberg
       ? { obstacles: [], tables: to.tables }

@@ -2,9 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ConfigError } from '@ottla/connect'
 import { tableKeyOf } from '../postgres/key-columns.ts'
 import { postgres } from '../postgres/postgres-dialect.ts'
-import { type Connection, quoteTable } from '../sql/database.ts'
+import { type Connection, queryTexts, quoteTable } from '../sql/database.ts'
 import { doubleQuoted, singleQuoted } from '../sql/standard-sql.ts'
-import { queryTexts } from './address.ts'
 import { escapePattern, formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
 
 const TLS_PARAMETERS = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey', 'sslpassword']

@@ -40,10 +40,14 @@ export class CopyScene {
   readonly #sourceSettings: Settings
   readonly #sinkSettings: Settings
   readonly #acknowledged = new Map<string, SourcePosition | null>()
+  /** The sink's next and committed offset in each topic. All topics share the numbering of `records`. */
+  readonly #positions = new Map<string, number>()
+  readonly #committed = new Map<string, number>()
+  readonly #paused = new Set<string>()
   #source: SourceTask | undefined
   #sink: SinkTask | undefined
 
-  constructor(plugin: SourcePlugin, source: Settings, target: TestDatabase, sink: Settings = MIRROR) {
+  constructor(plugin: SourcePlugin, source: Settings, target: Pick<TestDatabase, 'settings'>, sink: Settings = MIRROR) {
     const { 'connection.user': user, ...connection } = target.settings
     this.#plugin = plugin
     this.#sourceSettings = source
@@ -65,7 +69,22 @@ export class CopyScene {
       properties,
       isExactlyOnce ? { ...context, storeOffset: undefined } : context,
     )
-    this.#sink = await debeziumSink.startTask(this.#sinkSettings, sinkContext(this.worker))
+    await this.startSink()
+  }
+
+  /** Starts a new sink task. With `repeats`, it gets the records since its own last commit again, as after a crash. */
+  async startSink({ repeats = false } = {}): Promise<void> {
+    await this.#sink?.stop?.()
+    this.#paused.clear()
+    if (repeats) for (const topic of this.#positions.keys()) this.#positions.set(topic, this.#committed.get(topic) ?? 0)
+    const context = sinkContext({
+      ...this.worker,
+      commit: async ({ topic, offset }) => void this.#committed.set(topic, offset),
+      seek: ([wanted]) => void this.#positions.set(wanted!.topic, wanted!.offset),
+      pause: ([partition]) => void this.#paused.add(partition!.topic),
+      resume: ([partition]) => void this.#paused.delete(partition!.topic),
+    })
+    this.#sink = await debeziumSink.startTask(this.#sinkSettings, context)
     await this.#sink.open?.(this.records)
   }
 
@@ -94,15 +113,14 @@ export class CopyScene {
     return this.records.filter((record) => record.topic.endsWith(`.${table}`) && isStart(record)).length
   }
 
-  /** Polls once, and returns the number of records. Unless they are `written`, the worker loses them. */
-  async step({ written = true } = {}): Promise<number> {
+  /** Polls once, and returns the number of records. Unless they are `written`, the worker loses them, and unless `delivered`, Kafka does. */
+  async step({ written = true, delivered = true } = {}): Promise<number> {
     const source = this.#source!
     const polled = await source.poll().catch((error: unknown) => {
       if (error instanceof RetriableError) return []
       throw error
     })
     if (!written) return polled.length
-    const start = this.records.length
     for (const record of polled.map(sourceRecord)) {
       this.records.push(sinkRecord({ ...record, kind: 'sink', partition: 0, offset: this.records.length }))
       this.#acknowledged.set(JSON.stringify(record.sourcePartition), record.sourceOffset)
@@ -110,7 +128,9 @@ export class CopyScene {
     }
     for (const { partition, offset } of source.currentOffsets?.() ?? [])
       this.#acknowledged.set(JSON.stringify(partition), offset)
-    await this.#sink!.put(this.records.slice(start))
+    const due = this.records.filter(({ topic, offset }) => !this.#paused.has(topic) && offset >= (this.#positions.get(topic) ?? 0))
+    for (const { topic, offset } of due) this.#positions.set(topic, offset + 1)
+    if (delivered) await this.#sink!.put(due)
     return polled.length
   }
 

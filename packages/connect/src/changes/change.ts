@@ -2,7 +2,7 @@
 import { type ConnectSchema, type ConnectValue, DataError, isPlainObject } from '@ottla/connect-data'
 import type { ConnectRecord } from '../record.ts'
 import { placeholderTest } from '../unavailable-value.ts'
-import { type Replacement, readReplacement } from './replacement.ts'
+import { type Replacement, readAlteredLayout, readReplacement, type TableLayout } from './replacement.ts'
 
 type Struct = Readonly<Record<string, ConnectValue>>
 
@@ -26,6 +26,11 @@ export interface Change {
   /** The `updateDescription` of a document's update. */
   readonly differences?: ConnectValue
   readonly replacement?: Replacement | undefined
+}
+
+/** A change of a table's columns that keeps its rows. `value` has what the existing rows get in new columns. */
+export interface Alteration extends Pick<Change, 'schema' | 'value' | 'source'> {
+  readonly layout: TableLayout
 }
 
 const OPERATIONS = new Set<ConnectValue>(['c', 'r', 'u', 'd', 't'])
@@ -85,6 +90,13 @@ export function decodeChange(
   if (op === 'u' && (differences || source.connector === 'mongodb'))
     return { kind: 'patch', schema: null, value: null, source, differences }
   throw new DataError(`the change event with op ${String(op)} is not a delete, but has no row in its field "after"`)
+}
+
+export function decodeAlteration({ value, valueSchema, headers }: ConnectRecord): Alteration | undefined {
+  const layout = readAlteredLayout(headers)
+  if (layout === undefined || !isChangeEvent(value)) return undefined
+  const schema = valueSchema?.fields?.find(({ name }) => name === 'before')?.schema ?? null
+  return { layout, schema, value: value.before ?? {}, source: value.source as Struct }
 }
 
 /** Returns a function that lists the fields of a row that have the placeholder for an unchanged large value. */

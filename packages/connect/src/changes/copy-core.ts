@@ -2,12 +2,15 @@ import { ConnectError, DataError } from '@ottla/connect-data'
 import type { PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
 import { BlockedWrites } from './blocked-writes.ts'
-import { type Change, decodeChange } from './change.ts'
+import { type Alteration, type Change, decodeAlteration, decodeChange } from './change.ts'
+import { positionOf } from './held-offsets.ts'
 import { MissingRows } from './missing-rows.ts'
-import { readReplacement } from './replacement.ts'
+import { endsRead, findReadStep } from './read-steps.ts'
+import { readAlteredLayout, readReplacement } from './replacement.ts'
 import { StoppedTopics } from './stopped-topics.ts'
-import { TableMismatchError } from './table-mismatch.ts'
+import { IncompleteCopyError, TableBlockedError, TableMismatchError } from './table-mismatch.ts'
 import { type Target, TargetOwners } from './target-owners.ts'
+import { WaitingTopics } from './waiting-topics.ts'
 
 /**
  * What a sink's settings do with a bad record. A function keeps the record itself, or throws.
@@ -42,6 +45,10 @@ export interface CopyWriter {
   add(record: SinkRecord, change: Change): void | Promise<void>
   /** Applies a replacement at once. Without this, `add` gets it as a truncation. */
   readonly replace?: ((record: SinkRecord, change: Change) => Promise<void>) | undefined
+  /** Changes a table's columns. It may be repeated, but never after a later record of its topic. */
+  alter?(record: SinkRecord, alteration: Alteration): Promise<void>
+  /** Called when the last event of a read has been written. */
+  finishRead?(record: SinkRecord, change: Change): Promise<void>
   isFull?(): boolean
   /** Writes the buffered changes, and empties the buffer. */
   flush(): Promise<void>
@@ -63,6 +70,7 @@ export class CopyCore {
   readonly blocked: BlockedWrites
   readonly owners: TargetOwners
   readonly stopped: StoppedTopics | undefined
+  readonly waiting: WaitingTopics
   readonly #context: SinkContext
   readonly #options: CopyOptions
   /** The records of an unfinished batch that are written or set aside. A retry of the batch skips them. */
@@ -73,6 +81,7 @@ export class CopyCore {
     this.blocked = new BlockedWrites(options.missingRowTimeoutMs ?? -1, context.platform.clock)
     this.owners = new TargetOwners(context)
     this.stopped = options.stopsTables ? new StoppedTopics(context) : undefined
+    this.waiting = new WaitingTopics(context)
     this.#context = context
     this.#options = options
   }
@@ -90,28 +99,33 @@ export class CopyCore {
   close(partitions: readonly TopicPartition[]): void {
     this.missing.release(partitions)
     this.blocked.release(partitions)
+    this.waiting.release(partitions)
   }
 
   async write(batch: readonly SinkRecord[], writer: CopyWriter): Promise<void> {
     const records = this.blocked.isEmpty ? batch : [...new Set([...this.blocked.records, ...batch])]
     let flushedCount = 0
     for (const [index, record] of records.entries()) {
-      if (this.#settled.has(record)) continue
-      if (writer.replace !== undefined && readReplacement(record.headers) !== undefined) {
+      if (this.#settled.has(record) || this.waiting.covers(record)) continue
+      const isBoundary = writer.replace !== undefined && changesTable(record)
+      if (isBoundary) {
         await writer.flush()
         // A retry must not write the earlier rows into the new table.
         while (flushedCount < index) this.settle(records[flushedCount++]!)
-      } else if (this.stopped?.covers(record)) continue
+      }
+      if (this.stopped?.covers(record) && !(isBoundary && this.stopped.isRestart(record))) continue
       try {
-        const pending = this.#admit(record, writer)
+        const pending = isBoundary ? this.#changeTable(record, writer) : this.#admit(record, writer)
         if (pending !== undefined) await pending
       } catch (error) {
-        await this.reject(record, writer.classify?.(error, record) ?? { error })
+        if (error instanceof TableBlockedError) await this.waiting.wait(record, error)
+        else await this.reject(record, writer.classify?.(error, record) ?? { error })
       }
       if (writer.isFull?.()) await writer.flush()
     }
     await writer.flush()
     this.#settled = new WeakSet()
+    this.waiting.retryDue()
     this.blocked.throwIfOverdue()
     this.missing.throwIfOverdue()
   }
@@ -129,9 +143,39 @@ export class CopyCore {
     if (!(error instanceof DataError || error instanceof TableMismatchError)) throw error
     const position = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
     const message = `the record at ${position} cannot be written${table ? ` to ${table}` : ''}: ${error.message}`
-    if (this.stopped !== undefined) await this.stopped.stop(record, message)
+    const code = error instanceof IncompleteCopyError ? 'COPY_INCOMPLETE' : 'TABLE_STOPPED'
+    if (this.stopped !== undefined) await this.stopped.stop(record, message, { code })
     else if (!(error instanceof DataError)) throw new ConnectError(message)
     else await this.#setAside(record, new DataError(message), onBadRecord ?? 'report-if-kept')
+    this.settle(record)
+  }
+
+  /** Closes the gaps that the read which begins with this record repairs. */
+  async closeRepairedGaps({ originalTopic: topic, originalPartition, timestamp }: SinkRecord): Promise<void> {
+    await this.#context.closeGaps?.({ subjects: [topic, `${topic}-${originalPartition}`], beforeMs: timestamp ?? 0 })
+  }
+
+  /**
+   * A table that keeps its rows must never get a record with older columns. The commits on both sides of the change ensure
+   * that a crash repeats at most the change itself.
+   */
+  async #changeTable(record: SinkRecord, writer: CopyWriter): Promise<void> {
+    const position = positionOf(record)
+    const alteration = writer.alter && decodeAlteration(record)
+    const beginsRead = readReplacement(record.headers) !== undefined && findReadStep(record.headers) !== undefined
+    const keepsRows = beginsRead || alteration !== undefined
+    if (keepsRows) {
+      this.missing.stopHolding(position)
+      await this.#context.commit?.(position)
+    }
+    await (alteration === undefined ? this.#admit(record, writer) : writer.alter!(record, alteration))
+    await writer.flush()
+    if (this.stopped?.covers(record)) return
+    if (endsRead(record.headers))
+      await writer.finishRead?.(record, decodeChange(record, writer.isEvent?.(record) ?? false))
+    await this.waiting.finish(record)
+    if (beginsRead) await this.closeRepairedGaps(record)
+    if (keepsRows) await this.#context.commit?.({ ...position, offset: position.offset + 1 })
     this.settle(record)
   }
 
@@ -166,7 +210,12 @@ export class CopyCore {
     const scope = replacement.scope === 'rows' && this.stopped?.covers(record) ? 'table' : replacement.scope
     return writer.replace(record, { ...change, replacement: { ...replacement, scope } }).then(async () => {
       await this.stopped?.resume(record)
-      this.settle(record)
     })
   }
+}
+
+function changesTable({ headers }: SinkRecord): boolean {
+  return (
+    headers.length > 0 && (endsRead(headers) || (readReplacement(headers) ?? readAlteredLayout(headers)) !== undefined)
+  )
 }

@@ -60,6 +60,11 @@ export class MissingRows {
     for (const [id, row] of this.#rows) if (partitions.some((one) => isSamePartition(one, row))) this.#rows.delete(id)
   }
 
+  /** Lets commits pass a partition's rows, because its earlier records must not be read again. The timeout still applies. */
+  stopHolding(partition: TopicPartition): void {
+    for (const row of this.#rows.values()) if (isSamePartition(partition, row)) row.holdsCommit = false
+  }
+
   limitOffsets(offsets: readonly PartitionOffset[]): PartitionOffset[] {
     const rows = [...this.#rows.values()].filter(({ holdsCommit }) => holdsCommit)
     // No task gets the record that could settle a row while all of them wait for this commit. The timeout still applies.

@@ -1,36 +1,85 @@
-/** The header with which a truncate event announces that its table is read again. Other consumers see a truncation. */
+/**
+ * The headers that describe a table's new layout. A truncate event announces with one that its table is read again, and
+ * other consumers see a truncation. The other is on an event that changes only columns.
+ */
 import { type ConnectSchema, DataError, schemas } from '@ottla/connect-data'
 import type { ConnectHeader } from '../record.ts'
 
 const HEADER = '__ottla.replace'
+const ALTER_HEADER = '__ottla.alter'
 const SCOPES = ['rows', 'table', 'drop'] as const
 
 /** The key field that numbers the rows of a table without a key, so that a repeated record does not repeat its row. */
 export const ROW_NUMBER = '_ottla_row'
 
-export interface Replacement {
-  /** `rows` keeps the columns and the key. With `table`, the event's schema replaces them. `drop` has no successor. */
-  readonly scope: (typeof SCOPES)[number]
+/** The facts about a table that the schema of its rows lacks. */
+export interface TableLayout {
   /** The fields of the keys that follow. */
   readonly keyNames: readonly string[]
+  /** The former name of each renamed field. */
+  readonly renames?: ReadonlyMap<string, string> | undefined
+  /** The SQL types of fields, for a target of the source's kind. */
+  readonly types?: ReadonlyMap<string, string> | undefined
+}
+
+export interface Replacement extends TableLayout {
+  /** `rows` keeps the columns and the key. With `table`, the event's schema replaces them. `drop` has no successor. */
+  readonly scope: (typeof SCOPES)[number]
+  /** Whether the source has never read the table, so that a table of its name may be unrelated. */
+  readonly isFirst?: boolean | undefined
+}
+
+export function replacementHeader({ scope, isFirst, ...layout }: Replacement): ConnectHeader {
+  return layoutHeader(HEADER, layout, { scope, ...(isFirst && { first: 'true' }) })
+}
+
+/**
+ * Marks an update without a key and without `after`, which a sink that does not know the header rejects. Its schema has
+ * the new columns, and `before` has the values that existing rows get in the added ones.
+ */
+export function alterationHeader(layout: TableLayout): ConnectHeader {
+  return layoutHeader(ALTER_HEADER, layout, {})
 }
 
 /** The value is a query string, which every header converter passes on unchanged. */
-export function replacementHeader({ scope, keyNames }: Replacement): ConnectHeader {
-  const value = new URLSearchParams([['scope', scope], ...keyNames.map((name): [string, string] => ['key', name])])
-  return { key: HEADER, value: value.toString(), schema: schemas.string() }
+function layoutHeader(key: string, layout: TableLayout, others: Record<string, string>): ConnectHeader {
+  const value = new URLSearchParams(others)
+  for (const name of layout.keyNames) value.append('key', name)
+  for (const [name, former] of layout.renames ?? []) value.append(`was.${name}`, former)
+  for (const [name, type] of layout.types ?? []) value.append(`type.${name}`, type)
+  return { key, value: value.toString(), schema: schemas.string() }
+}
+
+export function readHeader(headers: readonly ConnectHeader[], name: string): string | undefined {
+  const value = headers.find(({ key }) => key === name)?.value
+  return value === undefined ? undefined : String(value instanceof Uint8Array ? Buffer.from(value) : (value ?? ''))
 }
 
 export function readReplacement(headers: readonly ConnectHeader[]): Replacement | undefined {
-  const value = headers.find(({ key }) => key === HEADER)?.value
+  const value = readHeader(headers, HEADER)
   if (value === undefined) return undefined
-  const fields = new URLSearchParams(String(value instanceof Uint8Array ? Buffer.from(value) : (value ?? '')))
+  const fields = new URLSearchParams(value)
   const scope = SCOPES.find((one) => one === fields.get('scope'))
-  return scope && { scope, keyNames: fields.getAll('key') }
+  return scope && { scope, ...parseLayout(fields), ...(fields.has('first') && { isFirst: true }) }
+}
+
+export function readAlteredLayout(headers: readonly ConnectHeader[]): TableLayout | undefined {
+  const value = readHeader(headers, ALTER_HEADER)
+  return value === undefined ? undefined : parseLayout(new URLSearchParams(value))
+}
+
+function parseLayout(fields: URLSearchParams): TableLayout {
+  const [renames, types] = ['was.', 'type.'].map((prefix) => {
+    const entries = [...fields].filter(([name]) => name.startsWith(prefix))
+    return entries.length === 0
+      ? undefined
+      : new Map(entries.map(([name, value]) => [name.slice(prefix.length), value]))
+  })
+  return { keyNames: fields.getAll('key'), ...(renames && { renames }), ...(types && { types }) }
 }
 
 /** Returns the schema of the keys that follow a replacement. */
-export function keySchemaOf({ keyNames }: Replacement, row: ConnectSchema | null): ConnectSchema {
+export function keySchemaOf({ keyNames }: TableLayout, row: ConnectSchema | null): ConnectSchema {
   const fields = keyNames.map((name) => {
     const schema = row?.fields?.find((field) => field.name === name)?.schema
     if (schema === undefined && name !== ROW_NUMBER) throw new DataError(`the rows lack the key's field ${name}`)

@@ -1,3 +1,4 @@
+import type { Gap } from '@ottla/platform/gaps'
 import type { SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
 import { readReplacement } from './replacement.ts'
@@ -41,9 +42,13 @@ export class StoppedTopics {
     return readReplacement(headers) !== undefined
   }
 
-  async stop({ originalTopic: topic, originalOffset: offset }: SinkRecord, problem: string): Promise<void> {
+  async stop(
+    { originalTopic: topic, originalOffset: offset }: Pick<SinkRecord, 'originalTopic' | 'originalOffset'>,
+    problem: string,
+    gap: Partial<Pick<Gap, 'code' | 'at'>> = {},
+  ): Promise<void> {
     const detail = `the table of ${topic} gets no more changes, because ${problem}`
-    this.#context.reportGap?.({ code: 'TABLE_STOPPED', subject: topic, at: offset, detail })
+    this.#context.reportGap?.({ code: 'TABLE_STOPPED', subject: topic, at: offset, detail, ...gap })
     this.#offsets.set(topic, offset)
     await this.#context.notes?.store(stopNoteOf(topic), { offset })
   }

@@ -2,3 +2,17 @@ import { ConnectError } from '@ottla/connect-data'
 
 /** The target has to change. Valid records would fail too, so none is skipped. */
 export class TableMismatchError extends ConnectError {}
+
+/** The copy lacks rows that only another read of the source can bring back. */
+export class IncompleteCopyError extends TableMismatchError {}
+
+/** A reader's view, index or query prevents a change of the table. */
+export class TableBlockedError extends ConnectError {
+  /** Whether the obstacle ends by itself, as a lock does. */
+  readonly isBrief: boolean
+
+  constructor(message: string, { isBrief }: { readonly isBrief: boolean }) {
+    super(message)
+    this.isBrief = isBrief
+  }
+}

@@ -1,7 +1,7 @@
 import type { Client } from '@ottla/client'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger, Platform } from '@ottla/platform'
-import type { Gap, GapPolicy } from '@ottla/platform/gaps'
+import type { Gap, GapListing, GapPolicy } from '@ottla/platform/gaps'
 import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import type { ConfigDef, Properties } from '../config/config-def.ts'
 import type { Original } from '../config/original-settings.ts'
@@ -194,6 +194,8 @@ export interface SourceContext extends TaskContext {
    * It is absent with exactly-once support, where no record becomes visible without its offset.
    */
   readonly storeOffset?: ((place: PlaceOffset) => Promise<void>) | undefined
+  /** Lists the open gaps of a connector that reads this one's topics, so that the task can send lost records again. */
+  listGapsOf?(connector: string): Promise<readonly Pick<GapListing, 'code' | 'subject' | 'lastMs'>[]>
   /**
    * Controls transactions. Present only with `transaction.boundary=connector` on a worker with exactly-once source
    * support.
@@ -289,6 +291,13 @@ export interface SinkReader {
   reportProblem(problem: string | null): void
 }
 
+/** Selects gaps by their subjects, and optionally by their code and the time of their last occurrence. */
+export interface RepairedGaps {
+  readonly subjects: readonly string[]
+  readonly code?: Gap['code']
+  readonly beforeMs?: number
+}
+
 /** The context of a sink task, through which it controls its consumer and reports bad records. */
 export interface SinkContext extends TaskContext {
   /** Present only for a sink with `tracksPositions`. */
@@ -308,6 +317,13 @@ export interface SinkContext extends TaskContext {
   readAt?(partition: TopicPartition, offsets: readonly number[]): AsyncIterable<SinkRecord>
   /** Moves the consumer to the given offsets. */
   seek(offsets: readonly PartitionOffset[]): void
+  /**
+   * Commits an offset of the current batch during `put`, so that no earlier record is delivered again. The task must have
+   * written those records. It rejects with a RetriableError if the commit fails.
+   */
+  commit?(offset: PartitionOffset): Promise<void>
+  /** Acknowledges gaps of this connector that the task has repaired. */
+  closeGaps?(repaired: RepairedGaps): Promise<void>
   /** Asks the worker to flush and commit offsets soon. */
   requestCommit(): void
   /** Returns the partitions that are currently assigned to the task. */

@@ -72,6 +72,8 @@ function remoteHost(port: MessagePort): TaskHost {
     failing: notify('failing'),
     committedOffsets: notify('committedOffsets'),
     reportGap: request('reportGap'),
+    closeGaps: request('closeGaps'),
+    listGapsOf: request('listGapsOf'),
     readNotes: request('readNotes'),
     storeNotes: request('storeNotes'),
     readNote: request('readNote'),

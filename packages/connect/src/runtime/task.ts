@@ -3,7 +3,7 @@
 import type { Logger } from '@ottla/platform'
 import type { Gap, GapEntry, GapPolicy } from '@ottla/platform/gaps'
 import type { Properties } from '../config/config-def.ts'
-import type { PlaceOffset } from '../define/connector.ts'
+import type { PlaceOffset, RepairedGaps, SourceContext } from '../define/connector.ts'
 import type { SourcePosition } from '../record.ts'
 import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import type { OffsetRecords } from '../storage/connector-offsets.ts'
@@ -38,6 +38,8 @@ export interface TaskHost {
   failing(failure: Diagnosis): void
   /** Resolves when the gap is stored, and never rejects. With `stop`, the task is about to fail. */
   reportGap(report: { readonly gap: Gap; readonly policy: GapPolicy }): Promise<void>
+  closeGaps(repaired: RepairedGaps): Promise<void>
+  listGapsOf: NonNullable<SourceContext['listGapsOf']>
   /** Returns the notes of the task's connector. They may be a few seconds old, unless `isFresh` is set. */
   readNotes(wanted: { readonly kind: NoteKind; readonly isFresh?: boolean }): Promise<ReadonlyMap<string, unknown>>
   storeNotes(notes: { readonly kind: NoteKind; readonly changes: NoteChanges }): Promise<void>

@@ -1,5 +1,6 @@
 import { freeTextGap, type Gap, type GapEntry, GapLedger, type GapListing, type GapPolicy } from '@ottla/platform/gaps'
 import { stopNoteOf } from '../changes/stopped-topics.ts'
+import type { RepairedGaps } from '../define/connector.ts'
 import { WORKER_NOTES } from '../storage/offset-store.ts'
 import type { WorkerParts } from './worker-parts.ts'
 
@@ -50,14 +51,16 @@ export class ConnectorGaps {
   /** Returns the gaps of the topics that a sink still skips. An acknowledgement closes such a gap, but resumes nothing. */
   async listStoppedTopics(): Promise<ConnectorGap[]> {
     const connector = this.#connector
-    const stops = this.entries.filter(({ code }) => code === 'TABLE_STOPPED')
+    const stops = this.entries
+      .filter(({ code }) => code === 'TABLE_STOPPED' || code === 'COPY_INCOMPLETE')
+      .sort((one, other) => other.lastMs - one.lastMs)
     const notes = await Promise.all(
       stops.map(({ subject }) =>
         this.#parts.offsets.get(WORKER_NOTES, { note_of: connector, name: stopNoteOf(subject) }),
       ),
     )
     return stops
-      .filter((_, index) => (notes[index]?.offset ?? null) !== null)
+      .filter((_, index) => (notes[index]?.offset ?? notes[index]?.waits_at ?? null) !== null)
       .map(({ occurrences: _occurrences, acknowledged: _acknowledged, ...listing }) => ({ connector, ...listing }))
   }
 
@@ -104,6 +107,12 @@ export class ConnectorGaps {
     const { acknowledged } = ledger.entries.find((entry) => entry.id === id)!
     await this.#parts.notes.put('acknowledged', this.#connector, { [id]: { acknowledged } })
     return true
+  }
+
+  async close({ subjects, code, beforeMs = Infinity }: RepairedGaps): Promise<void> {
+    for (const gap of this.list())
+      if (subjects.includes(gap.subject) && gap.code === (code ?? gap.code) && gap.lastMs < beforeMs)
+        await this.acknowledge(gap.id)
   }
 
   /** Returns a task's latest certain and latest possible gaps, for its status. */

@@ -147,6 +147,12 @@ const sources = {
     'The topics have changes that the database has lost.',
     RESNAPSHOT,
   ),
+  COPY_INCOMPLETE: certain(
+    "a sink has stopped one table, because its copy was dropped or has missed a part of the source's read",
+    "The table's copy is outdated or missing.",
+    'Have the source read the table again. It does so by itself if its copy.sink.connectors names the sink',
+    'stop',
+  ),
   TABLE_STOPPED: certain(
     'a source or a sink has stopped one table, and goes on with the others',
     "The table's copy is outdated or incomplete.",

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { childrenOf } from '../format/columns.ts'
 import { currentSchemaOf, type IcebergType, type TableMetadata } from '../format/metadata.ts'
+import { avoidReservedName } from '../rows/column-match.ts'
 import type { SchemaState } from '../rows/row-mapper.ts'
 
 /**
@@ -29,6 +30,22 @@ export function replaceSchema(metadata: TableMetadata, design: (empty: SchemaSta
   const schema = { ...old, fields: [...fields, ...old.fields.filter((one) => hasNeeded(one) && !fields.includes(one))] }
   const hasNewIds = fields.some((field) => !old.fields.includes(field))
   return { schema, lastColumnId: hasNewIds ? wanted.lastColumnId : metadata['last-column-id'] }
+}
+
+/** Returns the schema of a table that keeps its rows. A column therefore keeps its ID, also under a new name. */
+export function alterSchema(
+  metadata: TableMetadata,
+  renames: ReadonlyMap<string, string> | undefined,
+  design: (empty: SchemaState) => SchemaState,
+): SchemaState {
+  const current = currentSchemaOf(metadata)
+  const names = new Map(
+    Array.from(renames ?? [], ([name, former]) => [avoidReservedName(former), avoidReservedName(name)]),
+  )
+  const old = current.fields.map((field) => ({ ...field, name: names.get(field.name) ?? field.name }))
+  const { schema, lastColumnId } = replaceSchema({ ...metadata, schemas: [{ ...current, fields: old }] }, design)
+  const fields = schema.fields.map((field) => old.find(({ name }) => name === field.name) ?? field)
+  return { schema: { ...schema, fields }, lastColumnId }
 }
 
 /** A type without its IDs. */

@@ -1,6 +1,13 @@
 import { readTombstoneRetention } from '@ottla/client/parts'
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
-import { CopyCore, decodeChange, kindOfCaptured, TableMismatchError } from '@ottla/connect/internal/changes'
+import {
+  CopyCore,
+  decodeChange,
+  findReadStep,
+  IncompleteCopyError,
+  kindOfCaptured,
+  TableMismatchError,
+} from '@ottla/connect/internal/changes'
 import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
 import { DeadLetters } from './dead-letters.ts'
@@ -149,6 +156,8 @@ export class Session {
           if (cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) continue
           if ((writer.mayUpsert && this.#unclaimed.has(cursor.topic)) || !writer.tryWrite(record))
             await this.#writeSlowly(writer, reader.parse(record), parseAll())
+          const rejecting = writer.isInRead ? this.#countStep(writer, record) : undefined
+          if (rejecting !== undefined) await rejecting
         }
       if (this.#route !== undefined && record.key !== null && !(tables instanceof Error)) {
         if (this.#host.config.isDynamic) this.#reportSkippedTombstone(record, cursor)
@@ -167,7 +176,16 @@ export class Session {
   }
 
   listPositions(): Checkpoint[] {
-    return this.cursors.map((cursor) => ({ ...cursor, topicId: this.#topicOf(cursor.topic).topicId }))
+    const held = new Map(
+      [...this.#writers.values()].flatMap(({ ledger, heldOffset }) =>
+        heldOffset === undefined ? [] : [[ledger.cursors[0], heldOffset]],
+      ),
+    )
+    return this.cursors.map((cursor) => ({
+      ...cursor,
+      offset: held.get(cursor) ?? cursor.offset,
+      topicId: this.#topicOf(cursor.topic).topicId,
+    }))
   }
 
   /** Several tasks could maintain a table safely, but would waste each other's work. */
@@ -232,12 +250,23 @@ export class Session {
     await writer.commit()
     await stopped.resume(record)
     await this.#writeSlowly(writer, record, [])
+    await this.#countStep(writer, record)
+  }
+
+  #countStep(writer: TableWriter, record: SinkRecord): Promise<void> | void {
+    try {
+      if (!this.#core.stopped?.covers(record)) writer.countStep(record)
+    } catch (error) {
+      if (!(error instanceof IncompleteCopyError)) throw error
+      return this.#core.reject(record, { error })
+    }
   }
 
   async #writeSlowly(writer: TableWriter, record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
     if (record.error !== undefined) return this.#reject(writer, record, record.error)
     try {
       if (await this.#claim(writer, record)) await writer.write(record, neighbours)
+      if (findReadStep(record.headers)?.step === 0) await this.#core.closeRepairedGaps(record)
     } catch (error) {
       if (error instanceof DataError) return this.#reject(writer, record, error)
       if (!(error instanceof PermanentError || error instanceof TableMismatchError)) throw error

@@ -1,10 +1,20 @@
 import { isDeepStrictEqual } from 'node:util'
 import { DataError, type SchemaAndValue, type SinkContext, type SinkRecord } from '@ottla/connect'
 import { isCapturedChange, placeholderBytes } from '@ottla/connect/formats'
-import { decodeChange, kindOfCaptured } from '@ottla/connect/internal/changes'
+import {
+  type Alteration,
+  advanceRead,
+  decodeAlteration,
+  decodeChange,
+  endsRead,
+  findReadStep,
+  kindOfCaptured,
+  type ReadStep,
+  seesWholeReads,
+} from '@ottla/connect/internal/changes'
 import { assert, once } from '@ottla/platform'
 import { ConflictError } from '../catalog/catalog.ts'
-import { currentSchemaOf } from '../format/metadata.ts'
+import { currentSchemaOf, headOf } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import {
   DEAD_LETTERS_PROPERTY,
@@ -21,7 +31,7 @@ import { type IndexBudget, KeyIndex } from '../table/key-index.ts'
 import { Maintenance } from '../table/maintenance.ts'
 import { FencedError, Table, type TableOptions } from '../table/table.ts'
 import { designTable } from './new-table.ts'
-import { replaceSchema } from './replaced-schema.ts'
+import { alterSchema, replaceSchema } from './replaced-schema.ts'
 import { findKeyColumns, missingKeyError, RowBatch } from './row-batch.ts'
 import { RowIdentity } from './row-identity.ts'
 import { parseTableLabel, type SinkConfig, type TableConfig } from './sink-config.ts'
@@ -54,6 +64,9 @@ export class TableWriter {
   #index: KeyIndex | undefined
   #batch: RowBatch | undefined
   #mode: string
+  /** The unfinished read for which the table is a draft. */
+  #read: ReadStep | undefined
+  #draftOffset = 0
 
   constructor(host: WriterHost, config: TableConfig, beforeCommit = async () => {}) {
     const { settings, maintains, writeProperties } = host.config
@@ -98,6 +111,22 @@ export class TableWriter {
     return this.#mode !== 'append'
   }
 
+  /** The offset from which the table's one partition has to be read after a crash, if that is before its last commit. */
+  get heldOffset(): number | undefined {
+    return this.#table?.isDraft ? this.#draftOffset : undefined
+  }
+
+  get isInRead(): boolean {
+    return this.#read !== undefined
+  }
+
+  /** Counts a record that was written or set aside during a read. Throws if earlier ones are missing. */
+  countStep({ headers, consumed }: SinkRecord): void {
+    if (this.#read === undefined || consumed?.value === null) return
+    const step = advanceRead(this.#read, headers)
+    this.#read = endsRead(headers) ? undefined : { id: this.#read.id, step }
+  }
+
   /** Returns whether the table exists. */
   async load(): Promise<boolean> {
     const loaded = await this.#host.catalog.loadTable(this.#options.name)
@@ -134,6 +163,8 @@ export class TableWriter {
     if (this.#mode === 'auto')
       this.#mode = await this.#detectMode(similar().find(({ value }) => isCapturedChange(value)) ?? record)
     if (this.isUpsert && record.key === null) {
+      const alteration = decodeAlteration(record)
+      if (alteration !== undefined) return this.#alter(record, alteration)
       const change = this.#readChange(record)
       if (change?.replacement !== undefined) return this.#replace(record, change)
     }
@@ -192,10 +223,14 @@ export class TableWriter {
     }
     const properties = this.#mode === 'auto' ? {} : { [MODE_PROPERTY]: this.#mode, ...this.#rowProperties }
     await this.#committer.commit(table, this.#batch, this.isUpsert, properties)
+    if (table.isDraft && this.#read === undefined) await table.publish()
     if (!this.#batch?.isCurrent) this.#dropBatch()
   }
 
-  /** Empties the table, and gives it the columns of the rows that follow. Their keys may have other fields too. */
+  /**
+   * Empties the table, and gives it the columns of the rows that follow. Their keys may have other fields too. Readers keep
+   * the old table until the read has ended, and so do its positions, which makes a restarted task repeat the read's records.
+   */
   async #replace(record: SinkRecord, change: RowChange): Promise<void> {
     const { schema } = change
     const hasColumns = change.replacement!.scope !== 'drop' && schema !== null
@@ -205,17 +240,43 @@ export class TableWriter {
       await this.#create({ schema: design(NO_COLUMNS).schema, spec: { 'spec-id': 0, fields: [] } }, false)
     }
     const table = this.#table!
-    if (hasColumns && this.config.evolves) {
-      const next = replaceSchema(table.metadata, design)
-      if (!isDeepStrictEqual(next.schema, currentSchemaOf(table.metadata))) {
-        if (this.sizeBytes > 0) await this.commit()
-        this.#dropBatch()
-        if (!(await table.changeSchema(table.metadata, next.schema, next.lastColumnId)))
-          throw new FencedError(`another writer has changed the schema of ${table.label}`)
-      }
+    const read =
+      this.#hasOneTopic && seesWholeReads(this.#host.context.properties) ? findReadStep(record.headers) : undefined
+    if (
+      read !== undefined &&
+      this.#read === undefined &&
+      (this.sizeBytes > 0 || headOf(table.metadata, table.branch))
+    ) {
+      await this.commit()
+      await table.beginDraft()
+      this.#draftOffset = record.originalOffset
     }
+    // A commit for the new schema must not publish a read that was abandoned.
+    if (table.isDraft) this.#read = read ?? this.#read
+    if (hasColumns && this.config.evolves) await this.#changeSchema(table, replaceSchema(table.metadata, design))
+    if (read === undefined) this.#read = undefined
     this.#identity.forgetSpelling()
     this.#openBatch(table).apply(record, change)
+  }
+
+  async #alter(record: SinkRecord, { schema, value, layout }: Alteration): Promise<void> {
+    const table = this.#table
+    if (Object.entries(value ?? {}).some(([name, cell]) => cell !== null && !layout.keyNames.includes(name)))
+      throw new DataError('a new column has a default, which needs copy.alter.mode=without_defaults in the source')
+    if (!this.ledger.hasOneSource) throw new DataError('a migration has no order relative to the rows of other partitions and topics')
+    if (table === undefined || schema === null || !this.config.evolves) return
+    const design = (empty: SchemaState) => new RowMapper(empty, [], this.#mappingOptions()).declare(record, schema)
+    // A restarted task must not write the earlier records under the new columns.
+    await this.commit()
+    await this.#changeSchema(table, alterSchema(table.metadata, layout.renames, design))
+  }
+
+  async #changeSchema(table: Table, next: SchemaState): Promise<void> {
+    if (isDeepStrictEqual(next.schema, currentSchemaOf(table.metadata))) return
+    if (this.sizeBytes > 0) await this.commit()
+    this.#dropBatch()
+    if (!(await table.changeSchema(table.metadata, next.schema, next.lastColumnId)))
+      throw new FencedError(`another writer has changed the schema of ${table.label}`)
   }
 
   #openBatch(table: Table): RowBatch {

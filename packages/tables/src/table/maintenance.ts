@@ -53,7 +53,7 @@ export class Maintenance {
   async #attempt(work: () => Promise<void>): Promise<void> {
     const { signal } = this.#options
     try {
-      if (!signal.aborted) await work()
+      if (!signal.aborted && !this.#table.isDraft) await work()
     } catch (error) {
       if (error instanceof AssertionError) throw error
       const level = error instanceof FencedError || signal.aborted ? 'debug' : 'warn'

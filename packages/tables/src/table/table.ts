@@ -1,5 +1,6 @@
-import { backoffAfter, Mutex, maxOf, noteSituation, type Platform } from '@ottla/platform'
-import { type Catalog, ConflictError, type TableCommit, type TableName } from '../catalog/catalog.ts'
+import { backoffAfter, Mutex, maxOf, noteSituation, type Platform, pushAll } from '@ottla/platform'
+import { applyCommit } from '../catalog/apply-commit.ts'
+import { type Catalog, ConflictError, type TableCommit, type TableName, type TableUpdate } from '../catalog/catalog.ts'
 import type { TableFiles } from '../files/table-files.ts'
 import { FileNames } from '../format/file-names.ts'
 import { Content } from '../format/manifests.ts'
@@ -61,6 +62,8 @@ export class Table {
   metadata: TableMetadata
   readonly #options: TableOptions
   readonly #mutex = new Mutex()
+  /** The metadata that the catalog has, and the updates since then that it has not seen. */
+  #draft: { readonly base: TableMetadata; readonly updates: TableUpdate[] } | undefined
 
   constructor(options: TableOptions, metadata: TableMetadata) {
     this.#options = options
@@ -89,13 +92,48 @@ export class Table {
     return this.#mutex.runExclusive(() => this.#load())
   }
 
+  get isDraft(): boolean {
+    return this.#draft !== undefined
+  }
+
+  /** Keeps the following commits in memory until `publish`. Their files are written as usual. */
+  beginDraft(): Promise<void> {
+    return this.#mutex.runExclusive(async () => {
+      this.#draft ??= { base: await this.#load(), updates: [] }
+    })
+  }
+
+  /** Shows readers the result of the draft's commits, and none of the states in between. */
+  publish(): Promise<void> {
+    return this.#mutex.runExclusive(async () => {
+      const { branch } = this
+      const { base, updates } = this.#draft!
+      const lastRef = updates.findLast(({ action }) => action === 'set-snapshot-ref')
+      this.#draft = undefined
+      const fence = this.names.fenceProperty
+      const isFenced = (await this.#load()).properties?.[fence] !== base.properties?.[fence]
+      const commit: TableCommit = {
+        requirements: [
+          { type: 'assert-ref-snapshot-id', ref: branch, 'snapshot-id': headOf(base, branch)?.['snapshot-id'] ?? null },
+          { type: 'assert-current-schema-id', 'current-schema-id': base['current-schema-id'] },
+          { type: 'assert-last-assigned-field-id', 'last-assigned-field-id': base['last-column-id'] },
+        ],
+        updates: updates.filter((update) => update.action !== 'set-snapshot-ref' || update === lastRef),
+      }
+      if (isFenced || !(await this.#send(commit)))
+        throw new FencedError(`another writer has changed ${this.label} while its source read it again`)
+    })
+  }
+
   listFiles(metadata: TableMetadata): Promise<LiveFile[]> {
     return this.manifests.listFiles(metadata, headOf(metadata, this.branch))
   }
 
   listExpired(metadata: TableMetadata) {
     const { retention } = this.#options
-    return retention === undefined ? [] : findExpired(metadata, this.branch, retention, this.platform.clock.now())
+    return retention === undefined || this.isDraft
+      ? []
+      : findExpired(metadata, this.branch, retention, this.platform.clock.now())
   }
 
   /** Names a new file, and returns its manifest entry. */
@@ -180,7 +218,13 @@ export class Table {
     const { catalog, name } = this.#options
     const isSameTable = { type: 'assert-table-uuid', uuid: this.metadata['table-uuid'] } as const
     try {
-      this.#adopt((await catalog.commitTable(name, { requirements: [isSameTable, ...requirements], updates })).metadata)
+      if (this.#draft !== undefined) {
+        this.metadata = applyCommit(this.metadata, { requirements, updates }, this.platform.clock.now())
+        pushAll(this.#draft.updates, updates)
+      } else
+        this.#adopt(
+          (await catalog.commitTable(name, { requirements: [isSameTable, ...requirements], updates })).metadata,
+        )
       return true
     } catch (error) {
       if (!(error instanceof ConflictError)) throw error
@@ -190,6 +234,7 @@ export class Table {
   }
 
   async #load(): Promise<TableMetadata> {
+    if (this.#draft !== undefined) return this.metadata
     return this.#adopt((await this.#options.catalog.loadTable(this.#options.name))?.metadata)
   }
 

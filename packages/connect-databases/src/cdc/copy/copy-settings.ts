@@ -1,13 +1,26 @@
 import type { Properties } from '@ottla/connect'
 import { z } from 'zod'
+import { choice, list } from '../../sql/settings.ts'
 
 export const copySettings = {
   'copy.exact': z
     .boolean()
     .default(false)
     .describe(
-      'Whether to read a table again, and replace it in the copies, whenever the log cannot say what has happened to it. Only Ottla has this setting.',
+      'Whether to read a table again for its copies whenever the log cannot say what has happened to it. Only Ottla has this setting.',
     ),
+  'copy.alter.mode': choice(['never', 'without_defaults', 'always'], 'never').describe(
+    "With copy.exact, when to pass on added, renamed and dropped columns without reading the table. Debezium's JDBC sink with schema.evolution=replace supports always, and the Iceberg sink without_defaults. Other consumers, and sinks of release 0.5, need never.",
+  ),
+  'copy.column.types': z
+    .boolean()
+    .default(false)
+    .describe(
+      "With copy.exact, whether a target of the same kind of database gets the columns' own types, such as jsonb.",
+    ),
+  'copy.sink.connectors': list().describe(
+    'With copy.exact, the sinks of this Connect cluster for which a table is read again if they lose its records or its copy.',
+  ),
   'copy.refresh.interval.ms': z
     .int32()
     .min(0)

@@ -2,10 +2,26 @@
 import type { PlaceOffset, SourceContext, SourcePosition } from '@ottla/connect'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 
+/** The keys are SQL literals. */
+export interface KeyPosition {
+  readonly last: readonly string[]
+  readonly highest: readonly string[]
+}
+
+/** The point up to which Kafka has the events of an unfinished read. */
+export interface ReadCursor {
+  readonly id: string
+  readonly step: number
+  readonly position: KeyPosition | undefined
+  readonly rows: number
+  readonly read_ms: number
+}
+
 export interface CopyState<Mark> {
   readonly id: TableId
   /**
-   * - `waiting`, `reading`: the table's changes are skipped, because its next read will include them.
+   * - `waiting`: the table's changes are skipped, because its next read will include them.
+   * - `reading`: its rows become records, and with `is_logged` also the changes since the read's start.
    * - `streaming`: the changes that its last read has not seen become records.
    * - `polled`: the log does not have its changes, so it is read again after them.
    * - `stopped`: it has a fault that has been reported as a gap.
@@ -22,8 +38,17 @@ export interface CopyState<Mark> {
   took_ms: number
   /** Describes the last read in the database's terms: which transactions it has seen, and the table's definition. */
   mark: Mark | undefined
-  /** The offset of the last read's last record, until Kafka has it. A crash before that has to repeat the read. */
-  unwritten?: SourcePosition | undefined
+  is_logged?: boolean
+  cursor?: ReadCursor | undefined
+  /** The server's time up to which the table was complete when it last fell behind the log. */
+  complete_ms?: number | undefined
+  /** Identifies the end of a read, or an alteration, until Kafka has it. The stored state is `reading` meanwhile. */
+  unwritten?: object | undefined
+}
+
+/** Whether the table's changes become records. */
+export function isStreamed({ state, is_logged }: CopyState<unknown>): boolean {
+  return state === 'streaming' || (state === 'reading' && is_logged === true)
 }
 
 export class CopyStates<Mark> {
@@ -50,10 +75,10 @@ export class CopyStates<Mark> {
     )
     for (const [at, stored] of offsets.entries()) {
       const state = newState<Mark>(ids[at]!)
-      Object.assign(state, stored, { mark: stored?.mark ? JSON.parse(String(stored.mark)) : undefined })
+      const [mark, cursor] = [stored?.mark, stored?.cursor].map((json) => (json ? JSON.parse(String(json)) : undefined))
+      Object.assign(state, stored, { mark, cursor })
       // The table's offset was reset, so a copy may exist.
       if (stored === null) state.read_ms = 1
-      if (state.state === 'reading') state.state = 'waiting'
       this.#states.set(nameOfTable(state.id), state)
     }
   }
@@ -119,7 +144,12 @@ function newState<Mark>(id: TableId): CopyState<Mark> {
   return { id, state: 'waiting', stale: false, rows: 0, rows_estimate: 0, read_ms: 0, took_ms: 0, mark: undefined }
 }
 
-function formatState<Mark>({ id: _id, unwritten, mark, ...fields }: CopyState<Mark>): SourcePosition {
-  const all = { ...fields, ...(unwritten && { state: 'reading' }), mark: mark && JSON.stringify(mark) }
+function formatState<Mark>({ id: _id, unwritten, mark, cursor, ...fields }: CopyState<Mark>): SourcePosition {
+  const all = {
+    ...fields,
+    ...(unwritten && { state: 'reading' }),
+    mark: mark && JSON.stringify(mark),
+    cursor: cursor && JSON.stringify(cursor),
+  }
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined))
 }

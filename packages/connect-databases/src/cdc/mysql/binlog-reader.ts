@@ -118,13 +118,13 @@ export class BinlogReader {
   }
 
   /** Returns the next records. Their DDL is in the schema history by then, so no stored offset can be ahead of it. */
-  async read(): Promise<ChangeEvent[]> {
+  async read(waitMs = WAIT_MS): Promise<ChangeEvent[]> {
     const batchSize = this.#capture.settings['max.batch.size']
     let bytes = 0
     while (this.#events.length < batchSize && bytes < BATCH_BYTES_MAX) {
       const event = this.#nextEvent()
       if (event === undefined) {
-        if (bytes > 0 || !(await this.#stream.wait(WAIT_MS))) break
+        if (bytes > 0 || !(await this.#stream.wait(waitMs))) break
       } else if (this.#needsTransactionStart(event)) {
         await this.#connect(true)
       } else {
@@ -135,6 +135,7 @@ export class BinlogReader {
         if (this.#cascades.isStale && (operationOf(event) ?? 'c') !== 'c') await this.#cascades.load()
         const signaling = isRowsEvent(event.type) ? this.#handleRows(event) : undefined
         if (signaling !== undefined) await signaling
+        if (this.#copied?.copies.isAltering) break
         if ((this.#signals.blocking.length > 0 || this.#copied?.copies.isDue) && !this.isInTransaction) break
       }
     }

@@ -131,7 +131,7 @@ export class BinlogTask implements SourceTask {
   /** Moves the stored offset past changes that are not captured, so that it does not fall behind the retained binlog. */
   currentOffsets(): PlaceOffset[] {
     const offset = this.#offset
-    const states = this.#copies?.states.takeOffsets() ?? []
+    const states = this.#copies?.takeOffsets() ?? []
     if (offset === undefined || offset === this.#reportedOffset) return states
     this.#reportedOffset = offset
     return [...states, { partition: this.#capture.events.partition, offset }]
@@ -299,15 +299,11 @@ export class BinlogTask implements SourceTask {
     const { settings, events: builder } = this.#capture
     assert(this.#offset !== undefined, 'streaming would start before the snapshot is complete')
     work.stream ??= await this.#openStream(work, this.#offset)
-    const { reader, signals, copied } = work.stream
-    copied?.copies.plan()
-    if (copied?.copies.isDue && !reader.isInTransaction) return copied.copies.read(copied, this.#offset)
-    await signals.work()
-    const isBlocked = signals.blocking.length > 0 && !reader.isInTransaction
-    let events = reader.isInTransaction ? [] : await signals.readWithoutMarkers(this.#offset, work.stream.reads)
-    if (events.length === 0) events = await (isBlocked ? this.#readBlocking(work.session, work.stream) : reader.read())
+    const { reader, copied } = work.stream
+    const events = await (copied ? this.#readCopies(copied, reader) : this.#readLog(work.session, work.stream))
     const offset = reader.takeBoundaryOffset() ?? events.at(-1)?.sourceOffset ?? this.#offset
-    if (builder.isHeartbeatDue) {
+    // A failure of the query must not lose events that the copies count as sent.
+    if (builder.isHeartbeatDue && !(copied && events.length > 0 && settings['heartbeat.action.query'] !== '')) {
       if (settings['heartbeat.action.query'] !== '')
         await work.stream.reads
           .query(settings['heartbeat.action.query'])
@@ -316,6 +312,22 @@ export class BinlogTask implements SourceTask {
     }
     this.#offset = offset
     return events
+  }
+
+  async #readLog(session: BinlogSession, stream: Stream): Promise<ChangeEvent[]> {
+    const { reader, signals, reads } = stream
+    await signals.work()
+    const isBlocked = signals.blocking.length > 0 && !reader.isInTransaction
+    const events = reader.isInTransaction ? [] : await signals.readWithoutMarkers(this.#offset!, reads)
+    return events.length > 0 ? events : isBlocked ? this.#readBlocking(session, stream) : reader.read()
+  }
+
+  #readCopies(copied: CopiedTables, reader: BinlogReader): Promise<ChangeEvent[]> {
+    return copied.copies.poll(copied, {
+      offset: () => this.#offset!,
+      isBetweenTransactions: () => !reader.isInTransaction,
+      read: (waitMs) => reader.read(waitMs),
+    })
   }
 
   async #openStream({ session, snapshot }: Work, stored: SourcePosition): Promise<Stream> {
@@ -327,7 +339,7 @@ export class BinlogTask implements SourceTask {
     const reads = new RequestedReads(session)
     const signals = new Signals({ settings, context, events, database: reads, channels: this.#channels, stored })
     context.logger.info({ offset: stored }, 'reading the binlog')
-    const copied = this.#copies && new CopiedTables(session, this.#copies)
+    const copied = this.#copies && new CopiedTables(session, this.#copies, reads)
     await copied?.start()
     return { reader: await BinlogReader.open(session, offset, signals, copied), signals, reads, copied }
   }
@@ -368,7 +380,7 @@ export class BinlogTask implements SourceTask {
 
   #disconnect(): void {
     this.#work = undefined
-    this.#copies?.abandon()
+    this.#copies?.rewind()
     this.#closing?.abort()
   }
 }

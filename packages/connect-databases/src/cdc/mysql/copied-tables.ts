@@ -1,18 +1,24 @@
-import { ConnectError } from '@ottla/connect'
+import { ConnectError, type SourcePosition } from '@ottla/connect'
 import { explainFailure, SqlError } from '../../sql/sql-error.ts'
-import type { CopyState } from '../copy/copy-states.ts'
-import { type CopySource, TableBusy, type TableCopies, type TableRead } from '../copy/table-copies.ts'
+import { type CopySource, TableBusy, TableChanged, type TableRead } from '../copy/copy-source.ts'
+import { type CopyState, isStreamed } from '../copy/copy-states.ts'
+import type { TableCopies } from '../copy/table-copies.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
-import { BATCH_BYTES_MAX, type BinlogSession } from './binlog-session.ts'
+import { KeyRanges } from '../signals/key-ranges.ts'
+import type { RangeDatabase } from '../signals/snapshot-database.ts'
+import type { BinlogSession } from './binlog-session.ts'
+import type { RequestedReads } from './requested-reads.ts'
 import { Catalog } from './schema/catalog.ts'
+import type { ColumnChanges } from './schema/column-changes.ts'
 import { applyStatement, quoteTable, type StatementEffect } from './schema/ddl-statements.ts'
 import type { Table } from './schema/table.ts'
 import type { ServerConnection } from './server/server-connection.ts'
 import { readLogEnd } from './server/server-state.ts'
 import { snapshotPlace } from './snapshot-reader.ts'
 import { listTables } from './snapshot-schemas.ts'
-import { selectAll, TableScan } from './table-scan.ts'
+import { TableScan } from './table-scan.ts'
 import type { Cell, Row } from './values/cell.ts'
+import { defaultCell } from './values/default-cells.ts'
 
 /** Describes a read. It has seen the events before this position in the binlog of this server. */
 export interface ReadMark {
@@ -26,14 +32,18 @@ export type BinlogCopies = TableCopies<Cell, ReadMark>
 /** The codes for a lock timeout and a deadlock. */
 const BUSY = /^(1205|1213)$/
 const UNKNOWN_TABLE = /^(1049|1146)$/
+const ISOLATION = 'SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ'
+/** SHOW CREATE TABLE has to look as on the control connection, and a sort has to compare whole keys. */
+const CHUNK_SESSION = `SET SESSION lock_wait_timeout = 1, sql_mode = '', sql_quote_show_create = 1, max_sort_length = 8192`
 
 /** MySQL's part of `copy.exact`: it follows the DDL in the binlog, and reads tables. */
 export class CopiedTables implements CopySource<Cell, ReadMark> {
   readonly copies: BinlogCopies
   readonly #session: BinlogSession
-  #connection: ServerConnection | undefined
+  readonly #reads: RequestedReads
 
-  constructor(session: BinlogSession, copies: BinlogCopies) {
+  constructor(session: BinlogSession, copies: BinlogCopies, reads: RequestedReads) {
+    this.#reads = reads
     this.#session = session
     this.copies = copies
   }
@@ -62,8 +72,9 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
   /** Whether the current event's changes of a table have to become records. */
   admits(name: string): boolean {
     const state = this.#findUnseen(name)
-    if (state?.state === 'polled') this.copies.markStale(state)
-    return state?.state === 'streaming'
+    if (state === undefined) return false
+    if (!isStreamed(state)) this.copies.markStale(state)
+    return isStreamed(state)
   }
 
   /** Handles a change of a table's rows that cannot become records. */
@@ -72,7 +83,15 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
     if (state !== undefined) this.copies.markStale(state)
   }
 
-  observeStatement({ changes, modified, repartitioned = [], dropped = [], failure, rows }: StatementEffect): void {
+  observeStatement({
+    changes,
+    modified,
+    repartitioned = [],
+    dropped = [],
+    failure,
+    rows,
+    columns,
+  }: StatementEffect): void {
     const { copies } = this
     for (const id of modified === undefined ? repartitioned : [modified]) this.markStale(nameOfTable(id))
     const altered = changes.filter(({ type }) => type !== 'TRUNCATE').flatMap(({ id, previousId }) => [id, previousId])
@@ -83,24 +102,23 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
       if (copies.states.get(name) === undefined) {
         // A statement about a view names it too.
         if (this.#session.catalog.find(id) !== undefined || id === failure?.id) copies.request(id, 'it is new')
-      } else if (state === undefined) continue
+      } else if (state === undefined || (columns && this.#tryAlter(state, columns))) continue
       else if (rows === undefined) copies.request(id, 'a statement has changed its definition')
       else if (rows === 'extended') copies.addColumns(state)
     }
   }
 
-  async open(id: TableId): Promise<TableRead<Cell, ReadMark>> {
-    const session = this.#session
-    const { capture, control } = session
-    const origin = { source: capture.source(snapshotPlace(session, session.position), id.schema, id.name) }
-    const connection = await session.connectForRows()
-    this.#connection = connection
-    const begun = await this.#begin(id, connection).catch((error: unknown) => {
+  async open(id: TableId, resumed?: ReadMark): Promise<TableRead<Cell, ReadMark>> {
+    const { capture } = this.#session
+    const origin = this.#originOf(id)
+    const begun = await this.#begin(id).catch((error: unknown) => {
       if (error instanceof SqlError && UNKNOWN_TABLE.test(error.code ?? '')) return undefined
-      if (error instanceof SqlError && BUSY.test(error.code ?? ''))
-        throw new TableBusy(`another session is using the table: ${error.message}`)
-      return explainFailure('it cannot be locked and read', 'The user needs SELECT and LOCK TABLES')(error)
+      return explainFailure('it cannot be locked and read', 'The user needs SELECT and LOCK TABLES')(asBusy(error))
     })
+    if (resumed !== undefined && (begun === undefined || begun.connection !== undefined)) {
+      begun?.connection?.close()
+      throw new TableChanged('it has lost its key during its read')
+    }
     if (begun === undefined) {
       const table = capture.capturedTable({
         ...id,
@@ -109,47 +127,103 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
         mayHaveHashColumns: false,
         charsetName: '',
       })
-      return { table, origin, mark: undefined, isLogged: false, rowsEstimate: 0, next: async () => [] }
+      return { table, origin, mark: undefined, rowsEstimate: 0 }
     }
-    const { definition, mark } = begun
-    const [schema, name] = [id.schema, id.name].map((text) => `_utf8mb4 x'${Buffer.from(text).toString('hex')}'`)
-    const [[estimate] = []] = await control.query(
-      `SELECT table_rows FROM information_schema.tables WHERE table_schema = ${schema} AND table_name = ${name}`,
-    )
-    const scan = await TableScan.start(connection, definition, selectAll(capture, definition))
+    const { definition, mark, sql, connection } = begun
+    const [[estimate] = []] = await this.#describe('SELECT table_rows FROM information_schema.tables', id)
+    const known = this.#session.catalog.find(id)?.columns ?? []
+    const renames = new Map(known.flatMap(({ name, formerName }) => (formerName ? [[name, formerName]] : [])))
+    const opened = this.#reads.openDefined(definition)
+    const read = { table: opened.table, origin, mark, renames, rowsEstimate: Number(estimate ?? 0) }
+    if (connection === undefined)
+      return { ...read, ranges: new KeyRanges(this.#whileDefinedAs(id, sql), opened, definition.keyNames) }
+    const scan = await TableScan.start(connection, definition, opened.select).catch((error: unknown) => {
+      connection.close()
+      throw error
+    })
     return {
-      table: capture.capturedTable(definition),
-      origin,
-      mark,
-      isLogged: definition.keyNames.length > 0,
-      rowsEstimate: Number(estimate ?? 0),
-      next: readBatches(scan, connection, capture.settings['max.batch.size']),
+      ...read,
+      scan: { next: (limit) => readRows(scan, connection, limit), close: async () => connection.close() },
     }
   }
 
-  async close(): Promise<void> {
-    this.#connection?.close()
-    this.#connection = undefined
+  async readTypes(id: TableId): Promise<Map<string, string>> {
+    const rows = await this.#describe(
+      'SELECT column_name, column_type, collation_name FROM information_schema.columns',
+      id,
+    )
+    return new Map(rows.map(([name, type, collation]) => [name!, collation ? `${type} COLLATE ${collation}` : type!]))
+  }
+
+  async readTime(): Promise<number> {
+    return Number((await this.#session.control.query('SELECT UNIX_TIMESTAMP()'))[0]![0]) * 1000
+  }
+
+  findEnd(): Promise<(offset: SourcePosition) => boolean> {
+    return this.#reads.findEnd()
   }
 
   get #serverId(): string {
     return this.#session.server.variables.get('server_id') ?? ''
   }
 
+  #describe(select: string, id: TableId) {
+    const [schema, name] = [id.schema, id.name].map(this.#reads.quoteString)
+    return this.#session.control.query(`${select} WHERE table_schema = ${schema} AND table_name = ${name}`)
+  }
+
+  #originOf({ schema, name }: TableId) {
+    return { source: this.#session.capture.source(snapshotPlace(this.#session, this.#session.position), schema, name) }
+  }
+
+  /** The new mark makes a restart skip the statement and the changes before it, which have the old columns. */
+  #tryAlter(state: CopyState<ReadMark>, { renames, filled }: ColumnChanges): boolean {
+    const { catalog, capture, streamed } = this.#session
+    const definition = catalog.find(state.id)!
+    const mark = { serverId: this.#serverId, fileNumber: numberOf(streamed.file), position: streamed.position }
+    const fills = definition.columns.map((column) =>
+      filled.includes(column.name) ? defaultCell(column, true) : undefined,
+    )
+    const table = capture.capturedTable(definition)
+    return this.copies.tryAlter(state, mark, { table, origin: this.#originOf(state.id), renames, fills })
+  }
+
+  /** Runs each query in a transaction of its own, whose metadata lock keeps the columns as they are. */
+  #whileDefinedAs(id: TableId, ddl: string): RangeDatabase<Cell> {
+    const reads = this.#reads
+    const columnsOf = (sql: unknown) => String(String(sql).match(/^ {2}(`|PRIMARY KEY).*[^,\n]/gm))
+    const query: RangeDatabase<Cell>['query'] = async (sql, table) => {
+      await reads.query(CHUNK_SESSION)
+      await reads.query('START TRANSACTION READ ONLY')
+      try {
+        await reads.query(`SELECT 1 FROM ${quoteTable(id)} LIMIT 0`)
+        const [[, now] = []] = await reads.query(`SHOW CREATE TABLE ${quoteTable(id)}`)
+        if (columnsOf(now) !== columnsOf(ddl)) throw new TableChanged('it has changed during its read')
+        return await reads.query(sql, table)
+      } catch (error) {
+        throw error instanceof SqlError && UNKNOWN_TABLE.test(error.code ?? '')
+          ? new TableChanged('it was dropped')
+          : asBusy(error)
+      } finally {
+        await reads.query('ROLLBACK')
+      }
+    }
+    const { quoteName, compareKeys } = reads
+    return { query, quoteName, compareKeys, quoteCell: (cell, column) => reads.quoteCell(cell, column) }
+  }
+
   /**
-   * Starts a transaction whose view of the table matches a position in the binlog. The lock ensures that no commit to the
-   * table is between the two. The application's writes queue behind it, so it must not wait for long.
+   * Finds a position in the binlog such that queries see all earlier changes of the table. The lock ensures that, also without
+   * GTIDs. The application's writes queue behind it, so it must not wait for long. A table without a key also gets a
+   * connection whose transaction sees no later change.
    */
-  async #begin(id: TableId, connection: ServerConnection): Promise<{ definition: Table; mark: ReadMark }> {
+  async #begin(id: TableId) {
     const { control, catalog } = this.#session
-    for (const one of [control, connection]) await one.query('SET SESSION lock_wait_timeout = 1')
-    await connection.query('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ')
+    await control.query(`SET SESSION lock_wait_timeout = 1, time_zone = '+00:00'`)
+    await this.#reads.query(ISOLATION)
     await control.query(`LOCK TABLES ${quoteTable(id)} READ`)
     try {
       const { file, position } = await readLogEnd(control)
-      await connection.query('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY')
-      // This takes the metadata lock, which keeps DDL away until the read ends.
-      await connection.query(`SELECT 1 FROM ${quoteTable(id)} LIMIT 0`)
       const sql = (await control.query(`SHOW CREATE TABLE ${quoteTable(id)}`))[0]![1]!
       const scratch = new Catalog(catalog.serverCharset, 0)
       const { failure } = applyStatement(scratch, sql, id.schema)
@@ -157,33 +231,46 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
       if (table === undefined) throw new ConnectError(`its definition cannot be read: ${failure?.error.message}`)
       // Another unique key may have nulls, and the schema history does not notice when it is dropped.
       const keyNames = /^ {2}PRIMARY KEY /m.test(sql) ? table.keyNames : []
-      return {
-        definition: { ...table, keyNames },
-        mark: { serverId: this.#serverId, fileNumber: numberOf(file), position },
-      }
+      const definition: Table = { ...table, keyNames }
+      const mark = { serverId: this.#serverId, fileNumber: numberOf(file), position }
+      return { definition, sql, mark, connection: keyNames.length > 0 ? undefined : await this.#openSnapshot(id) }
     } finally {
       await control.query('UNLOCK TABLES')
     }
   }
+
+  async #openSnapshot(id: TableId): Promise<ServerConnection> {
+    const connection = await this.#session.connectForRows()
+    try {
+      await connection.query('SET SESSION lock_wait_timeout = 1')
+      await connection.query(ISOLATION)
+      await connection.query('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY')
+      // This takes the metadata lock, which keeps DDL away until the read ends.
+      await connection.query(`SELECT 1 FROM ${quoteTable(id)} LIMIT 0`)
+      return connection
+    } catch (error) {
+      connection.close()
+      throw error
+    }
+  }
+}
+
+function asBusy(error: unknown): unknown {
+  const isBusy = error instanceof SqlError && BUSY.test(error.code ?? '')
+  return isBusy ? new TableBusy(`another session is using the table: ${error.message}`) : error
 }
 
 function numberOf(file: string): number {
   return Number(file.slice(file.lastIndexOf('.') + 1))
 }
 
-function readBatches(scan: TableScan, connection: ServerConnection, countMax: number): () => Promise<Row[]> {
-  let isDone = false
-  return async () => {
-    const rows: Row[] = []
-    for (let bytes = 0; !isDone && rows.length < countMax && bytes < BATCH_BYTES_MAX; ) {
-      const row = scan.next()
-      if (row === null) isDone = true
-      else if (row === undefined) await connection.waitForResult()
-      else {
-        rows.push(row)
-        bytes += scan.rowBytes
-      }
-    }
-    return rows
+async function readRows(scan: TableScan, connection: ServerConnection, limit: number): Promise<Row[]> {
+  const rows: Row[] = []
+  while (rows.length < limit) {
+    const row = scan.next()
+    if (row === null) break
+    if (row === undefined) await connection.waitForResult()
+    else rows.push(row)
   }
+  return rows
 }

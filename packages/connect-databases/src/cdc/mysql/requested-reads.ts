@@ -16,7 +16,7 @@ import { listTables } from './snapshot-schemas.ts'
 import { selectAll, TableScan } from './table-scan.ts'
 import { type Cell, type CivilTime, pad, type Row, ZERO_TIMESTAMP } from './values/cell.ts'
 
-/** Reads tables for the snapshots that signals request. */
+/** Reads tables for the snapshots that signals request, and for `copy.exact`. */
 export class RequestedReads implements SnapshotDatabase<Cell>, LogProbe {
   readonly quoteName = backQuoted
   readonly #session: BinlogSession
@@ -50,7 +50,10 @@ export class RequestedReads implements SnapshotDatabase<Cell>, LogProbe {
 
   async open(id: TableId): Promise<OpenTable<Cell> | undefined> {
     const definition = await this.describe(id)
-    if (definition === undefined) return undefined
+    return definition && this.openDefined(definition)
+  }
+
+  openDefined(definition: Table): OpenTable<Cell> {
     const table = this.#session.capture.capturedTable(definition)
     this.#definitions.set(table, definition)
     for (const [index, column] of table.definition.columns.entries())
@@ -69,6 +72,17 @@ export class RequestedReads implements SnapshotDatabase<Cell>, LogProbe {
       else rows.push(withPaddedKeys(row, definition))
     }
     return rows
+  }
+
+  /** The server would scan the index from its start for a comparison of rows. */
+  compareKeys(names: readonly string[], operator: '>' | '<=', literals: readonly string[]): string {
+    return names.reduceRight(
+      (rest, name, at) =>
+        rest === ''
+          ? `${name} ${operator} ${literals[at]}`
+          : `${name} ${operator[0]} ${literals[at]} OR ${name} = ${literals[at]} AND (${rest})`,
+      '',
+    )
   }
 
   /** A hexadecimal literal means the same in every SQL mode. */

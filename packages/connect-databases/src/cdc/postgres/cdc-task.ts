@@ -23,7 +23,7 @@ import { ChangeReader } from './change-reader.ts'
 import { needsGeneratedColumns } from './checks/blocked-writes.ts'
 import { PartitionWatch } from './checks/partition-watch.ts'
 import { TableWatch } from './checks/table-watch.ts'
-import type { PostgresCopies } from './copied-tables.ts'
+import type { CopiedTables, PostgresCopies } from './copied-tables.ts'
 import { formatLsn } from './pgoutput.ts'
 import {
   capturedTables,
@@ -150,7 +150,7 @@ export class CdcTask implements SourceTask {
   }
 
   currentOffsets(): PlaceOffset[] {
-    return [...(this.#copies?.states.takeOffsets() ?? []), ...this.#takeLogOffset()]
+    return [...(this.#copies?.takeOffsets() ?? []), ...this.#takeLogOffset()]
   }
 
   /** Moves the offset past changes that produce no records, so that the slot can follow and the server can discard WAL. */
@@ -209,19 +209,28 @@ export class CdcTask implements SourceTask {
     connections.changes ??= await this.#openStream(connections)
     const { changes, session } = connections
     const { copied } = changes
-    await copied?.poll()
-    if (changes.isBlocked && copied) return copied.copies.read(copied, changes.offsetBetweenTransactions!)
-    if (changes.isBlocked) return this.#readBlockingSnapshot(connections, changes)
     if (copied === undefined) {
+      if (changes.isBlocked) return this.#readBlockingSnapshot(connections, changes)
       await this.#partitions.poll(session, this.#published)
       await this.#tables.poll(session)
     }
-    const events = await changes.read()
+    const events = await (copied ? this.#readCopies(copied, changes) : changes.read())
     const offset = session.events.isHeartbeatDue ? changes.offsetBetweenTransactions : undefined
-    if (offset === undefined) return events
+    // A failure of the query must not lose events that the copies count as sent.
+    if (offset === undefined || (copied && events.length > 0 && session.settings['heartbeat.action.query'] !== ''))
+      return events
     const query = session.settings['heartbeat.action.query']
     if (query !== '') await session.client.query(query).catch(explainFailure('heartbeat.action.query failed'))
     return [...events, session.events.heartbeat(offset)]
+  }
+
+  async #readCopies(copied: CopiedTables, changes: ChangeReader): Promise<ChangeEvent[]> {
+    await copied.poll()
+    return copied.copies.poll(copied, {
+      offset: () => changes.offsetBetweenTransactions ?? this.#offset?.stored ?? {},
+      isBetweenTransactions: () => changes.offsetBetweenTransactions !== undefined,
+      read: (waitMs) => changes.read(waitMs),
+    })
   }
 
   async #connect(): Promise<Connections> {
@@ -312,10 +321,10 @@ export class CdcTask implements SourceTask {
       subject: 'the server',
       at: formatLsn(forkLsn),
       detail: `the server was promoted at ${formatLsn(forkLsn)}, but the connector had read its predecessor up to ${formatLsn(offset.commitLsn)}, so the topics may have changes that the database has lost`,
-      remedy: 'Empty the copies and signal a snapshot. Set synchronized_standby_slots to prevent this',
+      remedy: `${this.#copies ? 'Acknowledge this gap; all tables are read again' : 'Empty the copies and signal a snapshot'}. Set synchronized_standby_slots to prevent this`,
     })
     this.#offset = parseCdcOffset({ ...offset.stored, lsn: int64(forkLsn), lsn_commit: int64(forkLsn), lsn_records: 0 })
-    this.#needsSnapshot ||= this.#plan.snapshotsAfterLoss
+    this.#needsSnapshot ||= this.#plan.snapshotsAfterLoss || this.#copies !== undefined
   }
 
   /** Returns the reason why streaming from the current offset would miss changes, if it would. */
@@ -433,7 +442,7 @@ export class CdcTask implements SourceTask {
   async #disconnect(): Promise<void> {
     const connections = this.#connections
     this.#connections = undefined
-    this.#copies?.abandon()
+    this.#copies?.rewind()
     await connections?.changes?.stream.close()
     await connections?.session.client.close()
   }

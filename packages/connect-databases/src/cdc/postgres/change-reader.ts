@@ -8,7 +8,7 @@ import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import type { SignalChannels } from '../signals/signal-channels.ts'
 import { Signals } from '../signals/signals.ts'
 import type { CdcOffset, PartialTransaction } from './cdc-offset.ts'
-import { CopiedTables, type PostgresCopies, type ReadMark } from './copied-tables.ts'
+import { CopiedTables, type PostgresCopies } from './copied-tables.ts'
 import { CurrentRows } from './current-rows.ts'
 import { DeferredKeys, type OldKeyState } from './deferred-keys.ts'
 import type { LoggedChange, Message, Relation } from './pgoutput.ts'
@@ -19,6 +19,8 @@ import { Reselector } from './reselect.ts'
 import type { Session } from './session.ts'
 import { snapshotDatabaseOf } from './snapshot-queries.ts'
 import { type Moment, messageRecorder, momentOf, sourceOf } from './source-info.ts'
+import type { Translation } from './table-alterations.ts'
+import type { ReadMark } from './table-reads.ts'
 import { WalProbe } from './wal-probe.ts'
 
 /** How long a poll waits for a change. */
@@ -40,15 +42,12 @@ interface LoggedTable {
   readonly hasDeferrableKey: boolean
   /** Whether the relation is a partition that is captured under the name of its partitioned table. */
   readonly isPartition: boolean
-  /** With `copy.exact`: the read whose copies are known to fit the relation. */
-  fittedRead?: number
-  /** With `copy.exact`: the number of generated columns at the end of `relation`, which the log does not have. */
-  readonly generatedCount?: number
+  /** With `copy.exact`: the table as the copies with this mark have it. */
+  fitted?: Translation & { readonly mark: ReadMark | undefined; readonly target: LoggedTable }
 }
 
-/** Whether a change lacks generated columns, or moves a row to another key without its unchanged large values. */
-function needsCurrentRow({ table, relation, generatedCount }: LoggedTable, { before, after }: LoggedChange): boolean {
-  if (generatedCount) return true
+/** Whether a change moves a row to another key without its unchanged large values. */
+function movesPartialRow({ table, relation }: LoggedTable, { before, after }: LoggedChange): boolean {
   if (before === undefined || after === undefined || !after.includes(undefined)) return false
   const isMoved = table.key.indexes.some((at) => after[at] !== undefined && after[at] !== before[at])
   return isMoved && after.some((cell, at) => cell === undefined && !relation.columns[at]!.isIdentity)
@@ -116,17 +115,18 @@ export class ChangeReader {
 
   /** Whether streaming has to wait for a blocking snapshot, or for a table that has to be read again. */
   get isBlocked(): boolean {
+    if (this.copied?.copies.isAltering) return true
     const isWanted = this.signals.blocking.length > 0 || this.copied?.copies.isDue === true
     return isWanted && this.offsetBetweenTransactions !== undefined
   }
 
-  async read(): Promise<ChangeEvent[]> {
+  async read(waitMs = WAIT_MS): Promise<ChangeEvent[]> {
     await this.stream.keepOpenDuring(this.signals.work())
     const offset = this.#session.settings['read.only'] ? this.offsetBetweenTransactions : undefined
     const chunk = offset && (await this.stream.keepOpenDuring(this.signals.readWithoutMarkers(offset, this.#probe)))
     if (chunk?.length) return chunk
     if (this.#next === this.#messages.length) {
-      this.#messages = await this.stream.read(WAIT_MS)
+      this.#messages = await this.stream.read(waitMs)
       this.#next = 0
     }
     const events: ChangeEvent[] = []
@@ -259,20 +259,23 @@ export class ChangeReader {
   /** Adds a change for `copy.exact`, unless a read of its table includes it. An error stops only that table. */
   #addCopied(
     copied: CopiedTables,
-    target: LoggedTable,
-    change: LoggedChange,
+    logged: LoggedTable,
+    given: LoggedChange,
     events: ChangeEvent[],
   ): Promise<void> | void {
-    const { table, relation } = target
-    const state = this.#findStreaming(copied, table)
+    const state = this.#findStreaming(copied, logged.table)
     if (state === undefined) return
-    if (target.fittedRead !== state.read_ms)
-      return this.#fit(copied, target, state).then(() =>
-        this.#addCopied(copied, this.#tableOf(relation.oid)!, change, events),
-      )
+    if (logged.fitted === undefined || logged.fitted.mark !== state.mark) return this.#fit(copied, logged, state)
+    const { target, translate, lacksGenerated } = logged.fitted
+    const { before, after } = given
+    const change = translate
+      ? { ...given, before: before && translate(before), after: after && translate(after) }
+      : given
+    // During a read, the change takes the place of the chunk's row, so it has to be whole.
+    const replacesRow = state.state === 'reading' && change.after?.includes(undefined)
     try {
       return (
-        needsCurrentRow(target, change)
+        lacksGenerated || replacesRow || movesPartialRow(target, change)
           ? this.#complete(target, change).then((whole) => this.#addChange(target, whole, events))
           : this.#addChange(target, change, events)
       )?.catch((error: unknown) => {
@@ -285,30 +288,28 @@ export class ChangeReader {
     }
   }
 
-  /** Checks a relation against its table's copies, and gives it their generated columns. */
-  async #fit(copied: CopiedTables, target: LoggedTable, state: CopyState<ReadMark>): Promise<void> {
-    const columns = target.relation.columns.slice(0, target.relation.columns.length - (target.generatedCount ?? 0))
-    await copied.checkRelation(state, { ...target.relation, columns })
-    const generated = state
-      .mark!.shape.columns.filter(({ name, isGenerated }) => isGenerated && columns.every((one) => one.name !== name))
-      .map((column) => ({ ...column, isIdentity: false }))
-    const relation = { ...target.relation, columns: [...columns, ...generated] }
-    const table = await this.#session.tables.ofRelation(relation)
-    const fitted = { relation, table, fittedRead: state.read_ms, generatedCount: generated.length }
-    this.#tables.set(relation.oid, { ...target, ...fitted })
+  /** Matches a relation with its table's copies. The change is then handled again, after any alteration that this finds. */
+  async #fit(copied: CopiedTables, logged: LoggedTable, state: CopyState<ReadMark>): Promise<void> {
+    const translation = await copied.fitRelation(state, logged.relation, this.#openTransaction.commitLsn)
+    if (translation === undefined) return
+    const { relation } = translation
+    const { fitted: _, ...plain } = logged
+    const target = { ...plain, relation, table: await this.#session.tables.ofRelation(relation) }
+    logged.fitted = { ...translation, mark: state.mark, target }
+    this.#next -= 1
   }
 
   /** Reads the cells that a copy cannot take from the key's earlier row. If the row is gone, a later change follows. */
   async #complete({ table, relation }: LoggedTable, change: LoggedChange): Promise<LoggedChange> {
-    const [before, row] = [change.before, change.after].map(
-      (cells) => cells && relation.columns.map((_, at) => cells[at]),
-    )
-    if (row === undefined) return { ...change, before }
+    if (change.after === undefined) return change
+    const old = change.before?.map((cell, at) => (relation.columns[at]!.isIdentity ? cell : undefined))
+    const row = [...withOldCells(change.after, old)]
     const indexes = [...row.keys()].filter((at) => row[at] === undefined)
+    if (indexes.length === 0) return change
     const lookup = { relation, transactionId: this.#openTransaction.id, row, keyIndexes: table.key.indexes, indexes }
     const cells = await this.stream.keepOpenDuring(this.#currentRows.find(lookup))
     for (const [count, at] of indexes.entries()) row[at] = cells?.[count] ?? null
-    return { ...change, before, after: row }
+    return { ...change, after: row }
   }
 
   /** Returns a promise only if the change needs a row from the table. */

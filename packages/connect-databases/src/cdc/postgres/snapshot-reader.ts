@@ -16,7 +16,7 @@ import { type Moment, momentOf, sourceOf } from './source-info.ts'
 
 /** The transaction ID is the next one to be assigned. Taking an ID would delay the creation of other slots. */
 const MOMENT = `SELECT ${LOG_END}, floor(extract(epoch FROM now()) * 1000000)::int8, txid_snapshot_xmax(txid_current_snapshot())`
-export const FETCH_SIZE_DEFAULT = 2000
+const FETCH_SIZE_DEFAULT = 2000
 
 export interface SnapshotTable extends PublishedTable {
   /** The user's query, which replaces the usual one. */

@@ -3,7 +3,6 @@
 import { isDeepStrictEqual } from 'node:util'
 import { tableKeyOf } from '../../postgres/key-columns.ts'
 import { blocksWrites } from './checks/blocked-writes.ts'
-import type { Relation } from './pgoutput.ts'
 import type { Session } from './session.ts'
 
 interface ColumnShape {
@@ -24,6 +23,8 @@ interface ColumnShape {
 export interface TableShape {
   readonly oid: number
   readonly columns: readonly ColumnShape[]
+  /** The highest number that a column has ever had. Release 0.5 did not store it. */
+  readonly lastNumber?: number
   readonly keyNames: readonly string[]
   /** Whether PostgreSQL rejects updates and deletes of the table once it is published. */
   readonly blocksWrites: boolean
@@ -50,7 +51,7 @@ const shapesQuery = (version: number) => `WITH RECURSIVE tree (root, oid) AS (SE
       string_agg(t.oid || ':' || t.relfilenode, ' ' ORDER BY t.oid) files, sum(greatest(t.reltuples, 0)) FILTER (WHERE t.relkind = 'r') tuples,
       sum(pg_stat_get_tuples_inserted(t.oid) + pg_stat_get_tuples_updated(t.oid) + pg_stat_get_tuples_deleted(t.oid)) changes
     FROM tree JOIN pg_class t USING (oid) GROUP BY root)
-  SELECT json_build_object('oid', c.oid::int8, 'isPartitioned', c.relkind = 'p', 'files', files, 'blocksWrites', blocks,
+  SELECT json_build_object('oid', c.oid::int8, 'isPartitioned', c.relkind = 'p', 'files', files, 'lastNumber', c.relnatts, 'blocksWrites', blocks,
     'activity', concat_ws(' ', changes, pg_postmaster_start_time(), pg_stat_get_db_stat_reset_time(d.oid)),
     'rowsEstimate', coalesce(tuples, 0)::int8, 'entry', coalesce(r.oid::int8, 0),
     'isFiltered', coalesce(to_jsonb(r)->>'prqual', to_jsonb(r)->>'prattrs') IS NOT NULL,
@@ -102,22 +103,8 @@ export function findUnloggedChange(known: TableShape, now: TableShape): string |
   return filled && `the new column ${filled.name} may have values`
 }
 
-/** Whether a copy with this shape has every column of the changes that follow a Relation message. */
-export function fitsRelation({ oid, columns }: TableShape, relation: Relation): boolean {
-  let at = -1
-  return (
-    oid === relation.oid &&
-    relation.columns.some(({ isIdentity }) => isIdentity) &&
-    relation.columns.every((logged) => {
-      const previous = at
-      at = columns.findIndex((column) => column.name === logged.name && hasSameType(column, logged))
-      return at > previous
-    })
-  )
-}
-
 /** A longer limit for a string changes neither the values nor their field. */
-function hasSameType(...[one, other]: Pick<ColumnShape, 'typeOid' | 'modifier'>[]): boolean {
+export function hasSameType(...[one, other]: Pick<ColumnShape, 'typeOid' | 'modifier'>[]): boolean {
   const areStrings = TEXT_TYPES.includes(one!.typeOid) && TEXT_TYPES.includes(other!.typeOid)
   return areStrings || (one!.typeOid === other!.typeOid && one!.modifier === other!.modifier)
 }

@@ -6,6 +6,7 @@ import type { Session } from './session.ts'
 
 /** Each commit that is not visible yet occupies a connection, and servers have fewer connections than this. */
 const RECENT_COMMITS = 16_384
+const PAGE_BYTES = 8192n
 
 export class WalProbe implements LogProbe {
   readonly #session: Session
@@ -29,8 +30,13 @@ export class WalProbe implements LogProbe {
     return true
   }
 
-  async findEnd(): Promise<(offset: SourcePosition) => boolean> {
-    const end = await new ReplicationSlot(this.#session).findLogEnd()
+  /**
+   * Between commits, the server writes only whole pages. Its last record is then cut off, and the stream cannot reach the
+   * end until something commits. With `skipsCutRecord`, such an end counts as reached a few pages earlier.
+   */
+  async findEnd({ skipsCutRecord = false } = {}): Promise<(offset: SourcePosition) => boolean> {
+    const written = await new ReplicationSlot(this.#session).findLogEnd()
+    const end = skipsCutRecord && written % PAGE_BYTES === 0n ? written - 4n * PAGE_BYTES : written
     return (offset) => parseCdcOffset(offset).commitLsn >= end
   }
 }

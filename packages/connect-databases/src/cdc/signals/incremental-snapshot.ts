@@ -6,6 +6,7 @@ import type { CapturedColumn, CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, ChangeEvents, RowChange } from '../events/change-events.ts'
 import type { Row } from '../events/struct-reader.ts'
 import { nameOfTable, splitList, type TableId } from '../events/table-selection.ts'
+import { KeyRanges } from './key-ranges.ts'
 import type { OpenTable, SnapshotDatabase } from './snapshot-database.ts'
 import { type Key, type Request, ScanError, SnapshotQueue, type Window } from './snapshot-queue.ts'
 
@@ -115,49 +116,26 @@ export class IncrementalSnapshot<Cell> extends SnapshotQueue<Chunk<Cell>> {
     return this.#readRows(id, wanted, opened)
   }
 
-  async #readRows(
-    id: string,
-    wanted: Request,
-    { table, select, condition }: OpenTable<Cell>,
-  ): Promise<Chunk<Cell> | undefined> {
-    const database = this.#database
+  async #readRows(id: string, wanted: Request, opened: OpenTable<Cell>): Promise<Chunk<Cell> | undefined> {
+    const { table } = opened
     const { columns, keyNames } = table.definition
     const primary = keyNames.length > 0 ? keyNames : table.key.indexes.map((index) => columns[index]!.name)
     const surrogate = wanted.incremental_snapshot_collections_surrogate_key
     const names = surrogate ? [surrogate] : primary
-    const indexes = names.map((name) => columns.findIndex((column) => column.name === name))
-    if (indexes.length === 0)
+    if (names.length === 0)
       throw new ScanError('NO_PRIMARY_KEY', 'the table has no key; name a unique column as surrogate-key')
-    if (indexes.includes(-1)) throw new ConnectError(`the table lacks one of the key columns ${names.join(', ')}`)
-    const quoted = names.map(database.quoteName)
-    const keyOf = (row: Row<Cell>) =>
-      indexes.map((index) => {
-        const cell = row[index] ?? undefined
-        if (cell === undefined) throw new ConnectError(`${columns[index]!.name} is null in a row; name a surrogate-key`)
-        return database.quoteCell(cell, columns[index]!)
-      })
-    const query = (bounds: readonly (string | undefined)[], order: readonly string[], limit: number) => {
-      const all = [condition, wanted.incremental_snapshot_collections_additional_condition, ...bounds].filter(Boolean)
-      const where = all.length === 0 ? '' : `WHERE (${all.join(') AND (')})`
-      return database.query(`${select} ${where} ORDER BY ${order} LIMIT ${limit}`, table)
-    }
-    if (this.highestKey === undefined) {
-      // A comparison of keys would silently skip a row with a null in its key, so such a row is reported first.
-      const nullable = quoted.filter((_, position) => columns[indexes[position]!]!.isNullable)
-      if (nullable.length > 0) (await query([`${nullable.join(' IS NULL OR ')} IS NULL`], quoted, 1)).forEach(keyOf)
-      const [highest] = await query(
-        [],
-        quoted.map((name) => `${name} DESC`),
-        1,
-      )
-      if (highest === undefined) return undefined
-      this.highestKey = keyOf(highest)
-    }
-    const bounds = [this.lastKey && `(${quoted}) > (${this.lastKey})`, `(${quoted}) <= (${this.highestKey})`]
-    const rows = await query(bounds, quoted, this.#settings['incremental.snapshot.chunk.size'])
+    const ranges = new KeyRanges(
+      this.#database,
+      opened,
+      names,
+      wanted.incremental_snapshot_collections_additional_condition,
+    )
+    this.highestKey ??= await ranges.findHighest()
+    if (this.highestKey === undefined) return undefined
+    const rows = await ranges.read(this.lastKey, this.highestKey, this.#settings['incremental.snapshot.chunk.size'])
     if (rows.length === 0) return undefined
     const identity = keyNames.length > 0 ? keyNames : names
-    const entries = rows.map((row) => [identify(table, identity, row)!, { row, key: keyOf(row) }] as const)
+    const entries = rows.map((row) => [identify(table, identity, row)!, { row, key: ranges.keyOf(row) }] as const)
     const byIdentity = new Map(entries)
     if (byIdentity.size < rows.length)
       throw new ConnectError(`${identity.join(', ')} is not unique; name a surrogate-key`)

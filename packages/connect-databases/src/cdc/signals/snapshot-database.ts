@@ -4,18 +4,26 @@ import type { Origin } from '../events/change-events.ts'
 import type { Row } from '../events/struct-reader.ts'
 import type { TableId } from '../events/table-selection.ts'
 
+/** The access to a database that reads by key ranges need. */
+export interface RangeDatabase<Cell = string> {
+  /** Runs a statement, and returns its rows. `table` is set if the statement starts with that table's `select`. */
+  query(sql: string, table?: CapturedTable<Cell>): Promise<readonly Row<Cell>[]>
+  quoteName(name: string): string
+  /** Writes a cell that `query` returned as an SQL literal. */
+  quoteCell(cell: Cell, column: CapturedColumn<Cell>): string
+  /** Replaces the standard comparison of rows. */
+  compareKeys?(names: readonly string[], operator: '>' | '<=', literals: readonly string[]): string
+  /** Replaces the standard item of ORDER BY. `<` is ascending. */
+  orderBy?(name: string, direction: '<' | '>'): string
+}
+
 /** The access to a database that snapshots on request need. Each statement commits by itself. */
-export interface SnapshotDatabase<Cell = string> {
+export interface SnapshotDatabase<Cell = string> extends RangeDatabase<Cell> {
   /** Lists the captured tables. */
   tables(): Promise<readonly TableId[]>
   /** Describes an item of `tables` as it is now. Returns undefined if the table no longer exists. */
   open(table: TableId): Promise<OpenTable<Cell> | undefined>
-  /** Runs a statement, and returns its rows. `table` is set if the statement starts with that table's `select`. */
-  query(sql: string, table?: CapturedTable<Cell>): Promise<readonly Row<Cell>[]>
-  quoteName(name: string): string
   quoteString(text: string): string
-  /** Writes a cell that `query` returned as an SQL literal. */
-  quoteCell(cell: Cell, column: CapturedColumn<Cell>): string
   /** Describes the rows of an incremental snapshot that are emitted now. Their `source.snapshot` is `incremental`. */
   originOf(table: TableId): Origin
 }

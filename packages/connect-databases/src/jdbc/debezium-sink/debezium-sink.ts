@@ -1,4 +1,5 @@
 import { defineSink } from '@ottla/connect'
+import { seesWholeReads } from '@ottla/connect/internal/changes'
 import { throwIfProblems } from '../../sql/settings.ts'
 import { parameterWarnings } from '../jdbc-database.ts'
 import { JdbcSinkTask } from '../sink/sink-task.ts'
@@ -31,6 +32,7 @@ export const debeziumSink = defineSink({
     return new JdbcSinkTask(sinkSettings, context, {
       stopsTables: settings['tables.on.error'] === 'stop-table',
       ...eventUnwrapper(settings, context),
+      merges: seesWholeReads(given.properties),
       retriesSetting: 'flush.max.retries',
       columnFor: (schema, isKey, dialect) =>
         chooseColumn(schema, { isKey, dialect, postgisSchema: settings['dialect.postgres.postgis.schema'] }),

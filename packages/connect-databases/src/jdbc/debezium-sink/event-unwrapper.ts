@@ -57,7 +57,7 @@ export function eventUnwrapper(settings: DebeziumSinkSettings, context?: TaskCon
       const valueSchema = schema && selectFields(record.topic, schema)
       if (kind === 'upsert') return { ...row, valueSchema, value }
       if (replacement === undefined || !replaces) return { ...row, valueSchema: TRUNCATION, value: {} }
-      return { ...row, keySchema: keySchemaOf(replacement, schema), key: {}, valueSchema, value: {} }
+      return { ...row, keySchema: keySchemaOf(replacement, schema), key: {}, valueSchema, value: value ?? {} }
     },
   } satisfies SinkVariant
 }

@@ -25,7 +25,7 @@ export const debeziumSinkSettings = {
   ),
   'primary.key.fields': list().describe('The fields that form the primary key. For a primitive key, the column name.'),
   'schema.evolution': choice(['none', 'basic', 'replace'], 'none').describe(
-    'With basic, missing tables and columns are created. With replace, which only Ottla has, a table is also dropped and created again when a source with copy.exact replaces it.',
+    'With basic, missing tables and columns are created. With replace, which only Ottla has, tables also follow the reads, migrations and drops of a source with copy.exact.',
   ),
   'tables.on.error': choice(['stop', 'stop-table'], 'stop').describe(
     'Whether a record that cannot be written fails the task, or stops only its table until the source replaces it. Only Ottla has this setting.',

@@ -6,7 +6,7 @@ import {
   type SinkRecord,
   schemas,
 } from '@ottla/connect'
-import { lossIn, placeholderBytes, placeholderTest, type Replacement, readRenames } from '@ottla/connect/formats'
+import { lossIn, placeholderBytes, placeholderTest, readRenames } from '@ottla/connect/formats'
 import { TableMismatchError } from '@ottla/connect/internal/changes'
 import { pushAll } from '@ottla/platform'
 import {
@@ -22,11 +22,12 @@ import {
 } from '../../sql/database.ts'
 import { kindOfField, WHOLE_DOCUMENT } from '../../sql/field-kind.ts'
 import { isTransient, SqlError } from '../../sql/sql-error.ts'
+import { droppedError } from '../copies/live-table.ts'
 import type { JdbcDatabase } from '../jdbc-database.ts'
 import { castFor, columnWriter, unsupported } from './column-writer.ts'
 import { fieldsOf, type RecordField } from './record-fields.ts'
 import type { SinkSettings } from './sink-settings.ts'
-import { type SinkVariant, TRUNCATION } from './sink-variant.ts'
+import { type NewColumn, type SinkVariant, TRUNCATION } from './sink-variant.ts'
 import { listedTimestampWriter } from './time-writer.ts'
 import type { ColumnWriter } from './writer-target.ts'
 
@@ -78,10 +79,11 @@ export class RowPlanner {
    * Returns undefined for a tombstone whose table has not been auto-created yet, because a table created from it would
    * have only key columns.
    */
-  async plan(table: TableName, record: SinkRecord): Promise<RowPlan | undefined> {
+  async plan(table: TableName, record: SinkRecord, { mustExist = false } = {}): Promise<RowPlan | undefined> {
     const isTruncation = record.valueSchema === TRUNCATION
     const fields = isTruncation ? [] : fieldsOf(record, this.#settings)
     const connection = await this.#database.connection()
+    if (mustExist && (await connection.describe(table)) === undefined) throw droppedError(table)
     const isTombstone = record.value === null || record.value === undefined
     const isRemoval = isTombstone || isTruncation
     if (isRemoval && this.#settings['auto.create'] && (await connection.describe(table)) === undefined) return undefined
@@ -114,17 +116,6 @@ export class RowPlanner {
         remedy: "Empty the table, add the index, and reset the sink's offsets",
       })
     return isRemoval ? plan : this.#withPlaceholders(plan, fields, cells)
-  }
-
-  /** Empties, creates again or drops a table, for a record that has only the schemas of the rows to come. */
-  async replace(table: TableName, record: SinkRecord, scope: Replacement['scope']): Promise<void> {
-    const connection = await this.#database.connection()
-    const target = quoteTable(this.#database.dialect, table)
-    const fields = scope === 'drop' ? [] : fieldsOf(record, this.#settings)
-    const keepsTable = scope === 'rows' && (await connection.describe(table)) !== undefined
-    const created = scope === 'drop' || keepsTable ? [] : [this.#createTable(table, fields)]
-    const removal = keepsTable ? `DELETE FROM ${target}` : `DROP TABLE IF EXISTS ${target}`
-    await connection.write([removal, ...created].map((sql) => ({ sql })))
   }
 
   #clearsColumns({ valueSchema }: SinkRecord): boolean {
@@ -253,7 +244,7 @@ export class RowPlanner {
         return { columns: columns as Column[], others: existing?.filter((one) => !columns.includes(one)) ?? [] }
       const sql =
         existing === undefined
-          ? this.#createTable(table, fields)
+          ? this.createTable(table, fields)
           : (this.#renameColumn(table, existing, missing, renames) ?? this.#addColumn(table, missing))
       if (failures.has(sql)) throw failures.get(sql)
       failures.set(sql, new TableMismatchError(`the column ${missing[0]!.name} is still missing after: ${sql}`))
@@ -280,10 +271,15 @@ export class RowPlanner {
     })
   }
 
-  #createTable(table: TableName, fields: readonly RecordField[]): string {
+  /** `typeOf` overrides the usual type of a column. */
+  createTable(
+    table: TableName,
+    fields: readonly RecordField[],
+    typeOf?: (field: RecordField) => string | undefined,
+  ): string {
     if (!this.#settings['auto.create'])
       throw new TableMismatchError(`the table ${qualifiedName(table)} does not exist, and auto.create is false`)
-    const parts = fields.map((field) => this.#definition(field, field.isKey || !field.schema.optional))
+    const parts = fields.map((field) => this.#definition(field, field.isKey || !field.schema.optional, typeOf?.(field)))
     const keys = fields.filter(({ isKey }) => isKey).map(({ name }) => this.#quoted(name))
     if (keys.length > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`)
     return `CREATE TABLE ${quoteTable(this.#database.dialect, table)} (${parts.join(', ')})`
@@ -317,23 +313,27 @@ export class RowPlanner {
     return `ALTER TABLE ${quoteTable(this.#database.dialect, table)} ADD ${this.#definition(missing[0]!, false)}`
   }
 
-  #definition(field: RecordField, isRequired: boolean): string {
+  #definition(field: RecordField, isRequired: boolean, ownType?: string): string {
     const { dialect } = this.#database
     const schema = this.#isListedTimestamp(field) ? schemas.timestamp() : field.schema
     return inColumn(field.name, () => {
       const { type, column } = this.#variant.columnFor?.(schema, field.isKey, dialect) ?? this.#columnFor(schema, field)
-      const definition = `${this.#quoted(field.name)} ${type}${isRequired ? ' NOT NULL' : ''}`
-      const fallback = field.schema.default ?? null
-      if (fallback === null) return definition
-      const value = this.#writer(field, column)(fallback)
-      if (dialect.name !== 'MySQL' || !/^(LONG|JSON)/.test(type))
-        return `${definition} DEFAULT ${dialect.literal(value)}`
-      // MySQL accepts a default for a LONG or JSON column only as an expression, which it parses again in each session's SQL
-      // mode. A string that needs escaping is therefore written as bytes.
-      const needsEscapes = typeof value === 'string' && /[^ -~]|['\\]/.test(value)
-      const text = dialect.literal(needsEscapes ? Buffer.from(value) : value)
-      return `${definition} DEFAULT (${needsEscapes && type === 'JSON' ? `CONVERT(${text} USING utf8mb4)` : text})`
+      const definition = `${this.#quoted(field.name)} ${ownType ?? type}${isRequired ? ' NOT NULL' : ''}`
+      return definition + this.defaultClause(field, { type, column }, field.schema.default)
     })
+  }
+
+  defaultClause(field: RecordField, { type, column }: NewColumn, fallback: ConnectValue | undefined): string {
+    const { dialect } = this.#database
+    if (fallback === null || fallback === undefined) return ''
+    const value = this.#writer(field, column)(fallback)
+    if (dialect.name !== 'MySQL' || !/^(\w*(TEXT|BLOB)|JSON|GEOMETRY|POINT)/i.test(type))
+      return ` DEFAULT ${dialect.literal(value)}${castFor(field.schema, column)}`
+    // MySQL accepts a default for such a column only as an expression, which it parses again in each session's SQL
+    // mode. A string that needs escaping is therefore written as bytes.
+    const needsEscapes = typeof value === 'string' && /[^ -~]|['\\]/.test(value)
+    const text = dialect.literal(needsEscapes ? Buffer.from(value) : value)
+    return ` DEFAULT (${needsEscapes && /^JSON$/i.test(type) ? `CONVERT(${text} USING utf8mb4)` : text})`
   }
 
   #columnFor(schema: ConnectSchema, { isKey }: RecordField): { type: string; column: ColumnType } {

@@ -8,6 +8,7 @@ import {
   type SinkContext,
   type SinkRecord,
   type SinkTask,
+  schemas,
   type TopicPartition,
 } from '@ottla/connect'
 import {
@@ -17,7 +18,7 @@ import {
   TableMismatchError,
   type WriteFailure,
 } from '@ottla/connect/internal/changes'
-import { type Column, qualifiedName, type SqlValue } from '../../sql/database.ts'
+import { type Column, qualifiedName, type SqlValue, type TableName } from '../../sql/database.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import { KeyCheck } from './key-check.ts'
@@ -26,9 +27,13 @@ import type { SinkSettings } from './sink-settings.ts'
 import type { SinkVariant } from './sink-variant.ts'
 import { columnOfValue, keyOf, type PlannedRow, statementsOf } from './statements.ts'
 import { locateTable, tableOfTopic } from './table-name.ts'
+import { TargetCopies, type TargetCopy } from './target-copies.ts'
 
 /** The task connects only for its first record, so even a login that has never worked gets half a minute. */
 const LOGIN_RETRIES = 2
+
+/** What a write has of its batch. Only after a `part` do its records count as written if the batch fails. */
+type Share = 'whole' | 'part' | 'keys'
 
 interface KnownPlan {
   readonly keySchema: ConnectSchema | null
@@ -36,6 +41,10 @@ interface KnownPlan {
   readonly isTombstone: boolean
   readonly plan: RowPlan
 }
+
+const NO_FIELDS = schemas.struct({})
+/** The plans of a work table are cached under this name. */
+const workTopicOf = ({ topic, originalTopic }: SinkRecord) => `${topic}\0${originalTopic}`
 
 const PLANS_PER_TOPIC_MAX = 32
 /** The error codes of PostgreSQL, MySQL and SQLite for a NOT NULL column that got no value. */
@@ -54,6 +63,7 @@ export class JdbcSinkTask implements SinkTask {
   readonly #planner: RowPlanner
   readonly #variant: SinkVariant
   readonly #core: CopyCore
+  readonly #copies: TargetCopies | undefined
   readonly #plans = new Map<string, KnownPlan[]>()
   #retries = 0
   readonly #keyCheck: KeyCheck
@@ -75,10 +85,16 @@ export class JdbcSinkTask implements SinkTask {
     })
     this.#keyCheck = new KeyCheck(this.needsKeyOrder ? this.#database.dialect.keyCheck : undefined, context)
     this.#planner = new RowPlanner(settings, this.#database, variant, context)
+    const parts = { settings, context, database: this.#database, planner: this.#planner, core: this.#core }
+    this.#copies = variant.replaces ? new TargetCopies({ ...parts, merges: variant.merges ?? false }) : undefined
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    if (records.length === 0) return this.#core.missing.throwIfOverdue()
+    await this.#findDropped()
+    if (records.length === 0) {
+      this.#core.waiting.retryDue()
+      return this.#core.missing.throwIfOverdue()
+    }
     try {
       await this.#core.write(records, this.#createWriter())
     } catch (error) {
@@ -101,15 +117,27 @@ export class JdbcSinkTask implements SinkTask {
   /** The previous owner of a partition may have added columns. */
   async open(partitions: readonly TopicPartition[] = []): Promise<void> {
     this.#plans.clear()
-    await this.#core.open(partitions)
+    await Promise.all([this.#core.open(partitions), this.#copies?.open(partitions)])
   }
 
   close(partitions: readonly TopicPartition[]): void {
     this.#core.close(partitions)
+    this.#copies?.close(partitions)
   }
 
   stop(): Promise<void> {
     return this.#database.disconnect()
+  }
+
+  /** An outage counts only when there is something to write. */
+  async #findDropped(): Promise<void> {
+    try {
+      await this.#copies?.findDropped()
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error
+      this.#context.logger.debug({ error }, 'could not look for dropped tables')
+      await this.#reset()
+    }
   }
 
   async #reset(): Promise<void> {
@@ -143,15 +171,28 @@ export class JdbcSinkTask implements SinkTask {
     const { unwrap = (record) => record, nameOf = ({ topic }) => (format.includes('{topic}') ? topic : format) } =
       this.#variant
     const tables = new Map<string, PlannedRow[]>()
+    const keys = new Map<string, PlannedRow[]>()
+    const copies = this.#copies
     /** The plan of the row that is being converted. */
     let plan: RowPlan | undefined
-    const buffer = (record: SinkRecord, row: SinkRecord, base: RowPlan | undefined) => {
-      plan = base?.planFor(row)
-      if (plan === undefined) return
-      const name = qualifiedName(plan.table)
-      if (!tables.has(name)) tables.set(name, [])
-      tables.get(name)!.push({ record, plan, values: plan.rowOf(row) })
-      plan = undefined
+    const buffer = (into: typeof tables, record: SinkRecord, row: SinkRecord, existing?: TableName) => {
+      const convert = (base: RowPlan | undefined) => {
+        plan = base?.planFor(row)
+        if (plan === undefined) return
+        const name = qualifiedName(plan.table)
+        if (!into.has(name)) into.set(name, [])
+        into.get(name)!.push({ record, plan, values: plan.rowOf(row) })
+        plan = undefined
+      }
+      const known = this.#knownPlan(row)
+      return known ? convert(known) : this.#newPlan(row, existing).then(convert)
+    }
+    const route = (record: SinkRecord, row: SinkRecord, { kind }: Change, { read, table, mustExist }: TargetCopy) => {
+      if (read?.mode === 'swap') return buffer(tables, record, { ...row, topic: workTopicOf(row) }, table.work)
+      const pending = buffer(tables, record, row, mustExist ? table.name : undefined)
+      if (read === undefined || kind !== 'upsert') return pending
+      const addKey = () => buffer(keys, record, { ...row, topic: workTopicOf(row), valueSchema: NO_FIELDS }, table.work)
+      return pending ? pending.then(addKey) : addKey()
     }
     const locate = (record: SinkRecord, change: Change) =>
       locateTable(this.#tableOf(unwrap(record, change)), this.#database)
@@ -160,11 +201,21 @@ export class JdbcSinkTask implements SinkTask {
       targets: this.needsKeyOrder || this.#variant.truncates ? { nameOf, locate } : undefined,
       add: (record, change) => {
         const row = unwrap(record, change)
-        const known = this.#knownPlan(row)
-        return known ? buffer(record, row, known) : this.#newPlan(row).then((made) => buffer(record, row, made))
+        const copy = copies?.admit(row, change)
+        if (copy === undefined) return buffer(tables, record, row)
+        return copy instanceof Promise
+          ? copy.then((loaded) => route(record, row, change, loaded))
+          : route(record, row, change, copy)
       },
-      replace: this.#variant.replaces ? (record, change) => this.#replace(unwrap(record, change), change) : undefined,
-      flush: () => this.#write([...tables.values()].flat()).then(() => tables.clear()),
+      ...(copies && this.#changeTables(copies, unwrap)),
+      flush: async () => {
+        // The keys come first. A retry skips the records whose rows are written, and a row without its key would be deleted.
+        await this.#write([...keys.values()].flat(), 'keys')
+        await this.#write([...tables.values()].flat())
+        await copies?.storeSteps()
+        keys.clear()
+        tables.clear()
+      },
       classify: (error) => {
         const failure = this.#classify(error, plan)
         plan = undefined
@@ -177,10 +228,24 @@ export class JdbcSinkTask implements SinkTask {
     return tableOfTopic(this.#settings['table.name.format'], topic, this.#database)
   }
 
-  async #replace(row: SinkRecord, { replacement }: Change): Promise<void> {
-    this.#plans.delete(row.topic)
-    await this.#planner.replace(this.#tableOf(row), row, replacement!.scope)
-    this.#core.missing.settle(qualifiedName(this.#tableOf(row)))
+  /** Each change ends the connection, whose prepared statements would still convert values to the old types. */
+  #changeTables(copies: TargetCopies, unwrap: NonNullable<SinkVariant['unwrap']>): Partial<CopyWriter> {
+    return {
+      replace: async (record, change) => {
+        const row = unwrap(record, change)
+        await copies.replace(row, change)
+        this.#core.missing.settle(qualifiedName(this.#tableOf(row)))
+        await this.#reset()
+      },
+      alter: async (record, alteration) => {
+        const replacement = { ...alteration.layout, scope: 'table' } as const
+        await copies.alter(unwrap(record, { ...alteration, kind: 'truncate', replacement }), alteration)
+        await this.#reset()
+      },
+      finishRead: async (record, change) => {
+        if (await copies.finishRead(unwrap(record, change))) await this.#reset()
+      },
+    }
   }
 
   #classify(error: unknown, plan: RowPlan | undefined): WriteFailure {
@@ -215,9 +280,11 @@ export class JdbcSinkTask implements SinkTask {
     return (find(Object.is) ?? find(isDeepStrictEqual))?.plan
   }
 
-  async #newPlan(record: SinkRecord): Promise<RowPlan | undefined> {
+  async #newPlan(record: SinkRecord, existing?: TableName): Promise<RowPlan | undefined> {
     const { topic, keySchema, valueSchema } = record
-    const plan = await this.#planner.plan(this.#tableOf(record), record)
+    const plan = await this.#planner.plan(existing ?? this.#tableOf(record), record, {
+      mustExist: existing !== undefined,
+    })
     if (plan === undefined) return undefined
     const known = { keySchema, valueSchema, isTombstone: plan.operation === 'delete', plan }
     const current = (this.#plans.get(topic) ?? []).filter((one) =>
@@ -227,7 +294,7 @@ export class JdbcSinkTask implements SinkTask {
     return plan
   }
 
-  async #write(given: readonly PlannedRow[], isPart = false): Promise<void> {
+  async #write(given: readonly PlannedRow[], share: Share = 'whole'): Promise<void> {
     const stopped = this.#core.stopped
     const rows = stopped === undefined ? given : given.filter(({ record }) => !stopped.covers(record))
     const missing: PlannedRow[] = []
@@ -243,20 +310,20 @@ export class JdbcSinkTask implements SinkTask {
       await (await this.#database.connection()).write(statements)
       if (missing.length > 0) this.#warnOfMissingRows(missing)
       if (missing.length > 0 || !this.#core.missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
-      if (isPart) for (const { record } of rows) this.#core.settle(record)
+      if (share === 'part') for (const { record } of rows) this.#core.settle(record)
     } catch (error) {
-      if (error instanceof SqlError && this.#keyCheck.suspendAfter(error, rows)) return this.#write(rows, isPart)
+      if (error instanceof SqlError && this.#keyCheck.suspendAfter(error, rows)) return this.#write(rows, share)
       if (!(error instanceof SqlError && (this.#isFaultOfRow(error) || this.#isFaultOfTable(error)))) throw error
-      if (rows.length === 1) return this.#rejectRow(rows[0]!, error, isPart)
+      if (rows.length === 1) return this.#rejectRow(rows[0]!, error, share)
       const half = rows.length >> 1
-      await this.#write(rows.slice(0, half), true)
-      await this.#write(rows.slice(half), true)
+      for (const part of [rows.slice(0, half), rows.slice(half)])
+        await this.#write(part, share === 'keys' ? share : 'part')
     }
   }
 
-  async #rejectRow(row: PlannedRow, cause: SqlError, isPart: boolean): Promise<void> {
+  async #rejectRow(row: PlannedRow, cause: SqlError, share: Share): Promise<void> {
     const lacksColumn = MISSING_VALUE.test(cause.code ?? '')
-    if (lacksColumn && (await this.#planner.allowMissingColumns(row.plan))) return this.#write([row], isPart)
+    if (lacksColumn && (await this.#planner.allowMissingColumns(row.plan))) return this.#write([row], share)
     // A required column for which the records have no field rejects all of them.
     const error =
       lacksColumn && !(await this.#hasRequiredColumns(row.plan))

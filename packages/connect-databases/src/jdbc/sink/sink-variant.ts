@@ -20,6 +20,8 @@ export interface SinkVariant extends Pick<CopyWriter, 'isEvent' | 'skips'> {
   readonly stopsTables?: boolean
   readonly truncates?: boolean
   readonly replaces?: boolean
+  /** Whether a table keeps its rows while the source reads it again. */
+  readonly merges?: boolean
   /** Returns the table's name before any of its characters are replaced. */
   nameOf?(record: SinkRecord, change: Change): string
   /** Returns a record whose value is the row and whose topic is the table. A replacement has only the schemas. */

@@ -1,6 +1,7 @@
 import type { ConsumedRecord } from '@ottla/client'
-import { Mutex, nextTurn } from '@ottla/platform'
-import type { SinkContext, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
+import { RetriableError } from '@ottla/connect-data'
+import { assert, Mutex, nextTurn } from '@ottla/platform'
+import type { PartitionOffset, SinkContext, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import type { Pipeline } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
@@ -154,6 +155,8 @@ export class SinkRunner implements SinkParts {
       seek: (offsets) => {
         for (const wanted of offsets) this.partitions.get(wanted).seekTo = wanted.offset
       },
+      commit: (offset) => this.#commitNow(offset),
+      closeGaps: (repaired) => this.scope.gaps.afterStored(() => this.scope.host.closeGaps(repaired)),
       requestCommit: () => {
         this.#commitAtMs = 0
       },
@@ -248,6 +251,18 @@ export class SinkRunner implements SinkParts {
     counters.record('activeCount', counters.get('active'))
     counters.record('batchSize', count)
     counters.record('batchMs', clock.monotonicMs() - sinceMs)
+  }
+
+  async #commitNow(wanted: PartitionOffset): Promise<void> {
+    const state = this.partitions.get(wanted)
+    assert(wanted.offset <= state.read, 'a task commits an offset that it has not been given')
+    if (await this.#positions.intake.settle()) {
+      state.taken = state.flushed = wanted.offset
+      await this.#committer.commit(this.input.consumer, [state])
+    }
+    // A lost position cannot be committed, and its records cannot be delivered again.
+    if (state.committed !== wanted.offset && state.lost === undefined)
+      throw new RetriableError(`the offset of ${wanted.topic}-${wanted.partition} could not be committed`)
   }
 
   async #flush(partitions: readonly SinkPartition[]): Promise<SinkPartition[]> {

@@ -25,6 +25,7 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
   const context: SourceContext = {
     ...scope.context,
     offsetOf: (partition) => host.readOffset(partition),
+    listGapsOf: (connector) => host.listGapsOf(connector),
     storeOffset:
       spec.transactionalId === undefined
         ? (place) => scope.gaps.afterStored(() => host.storeOffsets([place]))

@@ -263,6 +263,9 @@ export class TaskRun extends JobRun {
         if (policy === 'stop') this.#stoppedAt = [...(this.#stoppedAt ?? []), gap]
         return this.#gaps.report(gap, policy, this.taskId)
       },
+      closeGaps: (repaired) => this.#gaps.close(repaired),
+      listGapsOf: async (connector) =>
+        new ConnectorGaps(parts, connector).list().map(({ code, subject, lastMs }) => ({ code, subject, lastMs })),
       readNotes: async ({ kind, isFresh }) => {
         if (isFresh) await parts.notes.catchUp()
         return parts.notes.all(kind, this.name)

@@ -3,6 +3,7 @@
 import { backQuoted } from '../../../mysql/mysql-text.ts'
 import type { TableId } from '../../events/table-selection.ts'
 import type { Catalog } from './catalog.ts'
+import type { ColumnChanges } from './column-changes.ts'
 import { acceptCharset, charsetOfCollation } from './column-definition.ts'
 import { DdlError, Tokens } from './ddl-tokens.ts'
 import type { SqlMode } from './sql-mode.ts'
@@ -32,6 +33,7 @@ export interface StatementEffect {
   readonly dropped?: readonly TableId[]
   /** Set for an ALTER TABLE that keeps the table's name, its key, and all values of its rows. */
   readonly rows?: NonNullable<TableEditor['rows']>
+  readonly columns?: ColumnChanges
   /** Set if the statement cannot be applied. The table's definition is then unknown. */
   readonly failure?: { readonly id: TableId | undefined; readonly error: DdlError }
 }
@@ -75,6 +77,7 @@ class Statement {
   #repartitioned: TableId[] | undefined
   #dropped: TableId[] = []
   #rows: TableEditor['rows']
+  #columns: ColumnChanges | undefined
 
   constructor(catalog: Catalog, tokens: Tokens, database: string) {
     this.#catalog = catalog
@@ -90,6 +93,7 @@ class Statement {
         return {
           changes: this.#applyDdl(),
           ...(this.#repartitioned && { repartitioned: this.#repartitioned }),
+          ...(this.#columns && { columns: this.#columns }),
           ...(this.#rows && { rows: this.#rows }),
           ...(this.#dropped.length > 0 && { dropped: this.#dropped }),
         }
@@ -217,7 +221,7 @@ class Statement {
     const ddl = tokens.statement()
     this.#catalog.remove(previousId)
     this.#catalog.put(altered)
-    if (id === previousId && !mayDeleteRows) this.#rows = editor.rows
+    if (id === previousId && !mayDeleteRows) [this.#rows, this.#columns] = [editor.rows, editor.columnChanges]
     return [{ ddl, database: id.schema, id, type: 'ALTER', previousId }]
   }
 

@@ -1,4 +1,5 @@
 import type { TableId } from '../../events/table-selection.ts'
+import { type ColumnChanges, describeColumnChanges, hasPlainDefault } from './column-changes.ts'
 import {
   acceptCharset,
   type ColumnDefinition,
@@ -30,6 +31,7 @@ interface NewKey {
   readonly isHashed?: boolean
 }
 
+const EFFECTS = ['kept', 'extended', 'described', 'unknown'] as const
 const KEY_WORDS = ['CONSTRAINT', 'PRIMARY', 'UNIQUE', 'FOREIGN', 'CHECK', 'INDEX', 'KEY', 'FULLTEXT', 'SPATIAL']
 /** Matches every new column that has a value in existing rows. A match in a name or a comment costs only a needless read. */
 const FILLS_ROWS = /\b(DEFAULT(?!\s+NULL\b)|AS|AUTO_INCREMENT|SERIAL|TIMESTAMP)\b/i
@@ -41,8 +43,11 @@ const INDEX_CHARACTERS_MAX = 768
  * the statement, so one statement can swap two names. AFTER and new keys use the names after the statement.
  */
 export class TableEditor {
-  /** What the clauses of ALTER TABLE do to existing rows: nothing, add columns that are null, or possibly more. */
-  rows: 'kept' | 'extended' | undefined = 'kept'
+  /**
+   * What the clauses of ALTER TABLE do to existing rows: nothing, add columns that are null, change columns in a way that
+   * `columnChanges` describes, or possibly more.
+   */
+  #effect: (typeof EFFECTS)[number] = 'kept'
   readonly #table: Table
   readonly #tokens: Tokens
   readonly #databaseCharset: string
@@ -61,6 +66,15 @@ export class TableEditor {
     this.#slots = table.columns.map((column) => ({ column, oldName: column.name }))
     this.#keySlots = table.keyNames.map((name) => this.#find(name)!)
     this.#comment = table.comment
+  }
+
+  get rows(): 'kept' | 'extended' | undefined {
+    return this.#effect === 'kept' || this.#effect === 'extended' ? this.#effect : undefined
+  }
+
+  /** It is valid after `finish`. */
+  get columnChanges(): ColumnChanges | undefined {
+    return this.#effect === 'unknown' ? undefined : describeColumnChanges(this.#table.columns, this.#slots)
   }
 
   /** Reads columns and keys up to the closing parenthesis. */
@@ -97,7 +111,7 @@ export class TableEditor {
     else if (tokens.accept('RENAME', 'COLUMN')) this.#readRename()
     else if (tokens.accept('ALTER')) this.#readDefaultChange()
     else {
-      if (tokens.isAt('CONVERT', 'IMPORT', 'DISCARD')) this.rows = undefined
+      if (tokens.isAt('CONVERT', 'IMPORT', 'DISCARD')) this.#noteEffect('unknown')
       if (tokens.accept('CONVERT', 'TO')) this.#convertsColumns = true
       while (!tokens.isAtItemEnd) this.readOption()
     }
@@ -134,9 +148,13 @@ export class TableEditor {
     })
     const keyNames = this.#keySlots.map(({ column }) => column.name)
     if (keyNames.join() !== this.#table.keyNames.join() || this.#newKeys.some(({ type }) => type === 'primary'))
-      this.rows = undefined
+      this.#noteEffect('unknown')
     const { schema, name } = id
     return { schema, name, columns, keyNames, mayHaveHashColumns, charsetName, comment: this.#comment }
+  }
+
+  #noteEffect(effect: (typeof EFFECTS)[number]): void {
+    if (EFFECTS.indexOf(effect) > EFFECTS.indexOf(this.#effect)) this.#effect = effect
   }
 
   #readAdd(): void {
@@ -166,11 +184,12 @@ export class TableEditor {
     const first = tokens.peek()
     const definition = parseColumn(tokens)
     const isNull = definition.column.isOptional && !FILLS_ROWS.test(tokens.textFrom(first))
+    const isPlain = hasPlainDefault(definition.column, tokens.textFrom(first))
     const after = this.#readPosition()
     const { name } = definition.column
     const exists = this.#table.columns.some((column) => isSameName(column.name, name)) || this.#findAdded(name)
     if (isConditional && exists) return
-    this.rows &&= isNull ? 'extended' : undefined
+    this.#noteEffect(isNull ? 'extended' : isPlain ? 'described' : 'unknown')
     this.#placements.push({ slot: { column: definition.column, oldName: undefined }, after })
     this.#addInlineKey(definition)
   }
@@ -191,7 +210,7 @@ export class TableEditor {
     const isOther = tokens.isAt(...KEY_WORDS, 'PARTITION') || ['VERSIONING', 'FOR'].includes(tokens.peek(1).key)
     if (isIndex || (!isColumn && isOther)) return
     const slot = this.#require(tokens.name(), isConditional)
-    this.rows = undefined
+    this.#noteEffect('described')
     this.#slots = this.#slots.filter((other) => other !== slot)
     this.#keySlots = this.#keySlots.filter((other) => other !== slot)
   }
@@ -205,7 +224,7 @@ export class TableEditor {
     const after = this.#readPosition()
     const slot = this.#require(oldName ?? definition.column.name, isConditional)
     if (slot === undefined) return
-    this.rows = undefined
+    this.#noteEffect('unknown')
     slot.column = definition.column
     if (after !== undefined) this.#placements.push({ slot, after })
     this.#addInlineKey(definition)
@@ -216,7 +235,7 @@ export class TableEditor {
     const slot = this.#require(this.#tokens.name(), isConditional)
     this.#tokens.expect('TO')
     const name = this.#tokens.name()
-    this.rows = undefined
+    this.#noteEffect('described')
     if (slot !== undefined) slot.column = { ...slot.column, name }
   }
 
@@ -227,6 +246,7 @@ export class TableEditor {
     const isConditional = tokens.accept('IF', 'EXISTS')
     const slot = this.#require(tokens.name(), isConditional)
     if (slot === undefined) return
+    if (slot.oldName === undefined) this.#noteEffect('unknown')
     if (tokens.accept('SET', 'DEFAULT')) slot.column = { ...slot.column, defaultExpression: parseDefault(tokens) }
     else if (tokens.accept('DROP', 'DEFAULT')) slot.column = { ...slot.column, defaultExpression: undefined }
   }

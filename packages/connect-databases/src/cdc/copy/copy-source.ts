@@ -1,0 +1,61 @@
+/** What `copy.exact` needs from a database. */
+import type { SourcePosition } from '@ottla/connect'
+import type { CapturedTable } from '../events/captured-table.ts'
+import type { ChangeEvent, Origin } from '../events/change-events.ts'
+import type { Row } from '../events/struct-reader.ts'
+import type { TableId } from '../events/table-selection.ts'
+import type { KeyRanges } from '../signals/key-ranges.ts'
+import type { LogProbe } from '../signals/snapshot-database.ts'
+
+export interface DescribedTable<Cell> {
+  readonly table: CapturedTable<Cell>
+  readonly origin: Origin
+  /** The former name of each renamed column. */
+  readonly renames?: ReadonlyMap<string, string>
+}
+
+/** One consistent read of a table whose changes the log does not have. */
+interface WholeScan<Cell> {
+  /** Returns fewer than `limit` rows only at the end. */
+  next(limit: number): Promise<readonly Row<Cell>[]>
+  close(): Promise<void>
+}
+
+export interface TableRead<Cell, Mark> extends DescribedTable<Cell> {
+  /** It is undefined if the table no longer exists. Otherwise the read has either `ranges` or `scan`. */
+  readonly mark: Mark | undefined
+  readonly rowsEstimate: number
+  readonly ranges?: KeyRanges<Cell>
+  readonly scan?: WholeScan<Cell>
+}
+
+/** A migration that the database has described exactly. */
+export interface TableAlteration<Cell> extends DescribedTable<Cell> {
+  /** The cells that existing rows have in the new columns. The others are undefined. */
+  readonly fills: Row<Cell>
+}
+
+export interface CopySource<Cell, Mark> extends Pick<LogProbe, 'findEnd'> {
+  /**
+   * The read's queries have to see every transaction that the task has passed in the log. With the mark of a read to resume,
+   * it returns `ranges` or throws.
+   */
+  open(id: TableId, resumed?: Mark): Promise<TableRead<Cell, Mark>>
+  /** Returns the SQL types of the columns that a target of the same kind should keep. */
+  readTypes(id: TableId): Promise<ReadonlyMap<string, string>>
+  /** Returns a time of the server, such that every earlier change is either noticed or before the log's current end. */
+  readTime(): Promise<number>
+}
+
+export interface CopyLog {
+  /** The offset after the events that the task has returned. */
+  offset(): SourcePosition
+  isBetweenTransactions(): boolean
+  read(waitMs: number | undefined): Promise<ChangeEvent[]>
+}
+
+/** A read cannot go on now, for example because a migration has locked the table. */
+export class TableBusy extends Error {}
+
+/** A read has to start again. */
+export class TableChanged extends Error {}

@@ -1,0 +1,41 @@
+/** The events that tell the sinks of a table's columns. */
+import { type Replacement, replacementHeader } from '@ottla/connect/formats'
+import { alterationHeader, type TableLayout } from '@ottla/connect/internal/changes'
+import type { RowValue } from '../../sql/row-struct.ts'
+import type { CaptureSettings } from '../events/capture-settings.ts'
+import type { ChangeEvent, ChangeEvents } from '../events/change-events.ts'
+import { adjustFieldName } from '../events/names.ts'
+import type { CopySource, DescribedTable, TableAlteration } from './copy-source.ts'
+import { NUMBERED_KEY } from './read-run.ts'
+
+export async function describeLayout<Cell>(
+  { table, renames }: DescribedTable<Cell>,
+  source: CopySource<Cell, unknown>,
+  settings: CaptureSettings,
+): Promise<TableLayout> {
+  const toField = (column: string) => adjustFieldName(column, settings['field.name.adjustment.mode'])
+  const types = settings['copy.column.types'] ? await source.readTypes(table.definition) : []
+  return {
+    keyNames: (table.key.schema ?? NUMBERED_KEY).fields!.map(({ name }) => name),
+    renames: new Map(Array.from(renames ?? [], ([name, former]) => [toField(name), toField(former)])),
+    types: new Map(Array.from(types, ([name, type]) => [toField(name), type])),
+  }
+}
+
+export function replacementEvent<Cell>(
+  events: ChangeEvents,
+  { table, origin }: DescribedTable<Cell>,
+  replacement: Replacement,
+): ChangeEvent {
+  return { ...events.ofTruncation(table, origin)[0]!, headers: [replacementHeader(replacement)] }
+}
+
+export function alterationEvent<Cell>(
+  events: ChangeEvents,
+  { table, origin, fills }: TableAlteration<Cell>,
+  layout: TableLayout,
+): ChangeEvent {
+  const before = table.rowBefore(fills)
+  const event = events.ofTruncation(table, origin)[0]!
+  return { ...event, value: { ...(event.value as RowValue), op: 'u', before }, headers: [alterationHeader(layout)] }
+}

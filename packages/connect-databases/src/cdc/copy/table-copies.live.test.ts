@@ -1,0 +1,271 @@
+// @module-tag databases
+
+/** What the readers of a copy see while its table is migrated and read again. */
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { SeededRandom } from '@ottla/platform/simulated'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { type Connection, queryTexts } from '../../sql/database.ts'
+import { addressOfSink } from '../../sync/address.ts'
+import { CopyScene } from '../../testing/copy-scene.ts'
+import { BINLOG_FLAGS, type DatabaseServer, findMysql, startMariadb, startMysql, startPostgres } from '../../testing/database-server.ts'
+import { mariadbColumns, postgresColumns } from '../../testing/every-type.ts'
+import { isMissing } from '../../testing/test-database.ts'
+import { mariadbCdc, mysqlCdc } from '../mysql/binlog-cdc.ts'
+import { postgresCdc } from '../postgres/postgres-cdc.ts'
+import { valueAt } from '../transforms/change-record.ts'
+
+const ROW_COUNT = 40
+const SEED_COUNT = Number(process.env.OTTLA_COPY_SEEDS ?? 1)
+const LARGE = `(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 200) n)`
+
+const PAIRS = [
+  { from: 'PostgreSQL', to: 'PostgreSQL', plugin: postgresCdc, launch: () => startPostgres(), tags: [] },
+  { from: 'PostgreSQL', to: 'SQLite', plugin: postgresCdc, launch: () => startPostgres(), tags: ['release'] },
+  { from: 'MariaDB', to: 'MariaDB', plugin: mariadbCdc, launch: () => startMariadb(BINLOG_FLAGS), tags: [] },
+  // This server has no GTIDs.
+  { from: 'MySQL', to: 'MySQL', plugin: mysqlCdc, launch: () => startMysql(BINLOG_FLAGS), tags: ['release'] },
+] as const
+
+for (const { from, to, plugin, launch, tags } of PAIRS) {
+  const isSkipped = from === 'MySQL' ? !findMysql() : isMissing(from) || isMissing(to)
+  const isPostgres = from === 'PostgreSQL'
+
+  describe.skipIf(isSkipped)(`a live copy from ${from} to ${to}`, { timeout: 300_000, tags: [...tags] }, () => {
+    let folder: string
+    let server: DatabaseServer
+    let source: Connection
+    let target: Connection
+    let scene: CopyScene
+    let count = 0
+    const run = async (connection: Connection, ...statements: string[]) => {
+      for (const sql of statements) await connection.write([{ sql }])
+    }
+    const read = async (connection: Connection, table = 't') => {
+      const names = (await connection.describe({ name: table }))!.map(({ name }) => name).filter((name) => name !== '_ottla_row').sort()
+      const rows = await (await connection.openCursor(`SELECT ${names} FROM ${table}`)).read(1e6)
+      return [names.join(), ...rows.map((row) => row.map(String).join('|')).sort()]
+    }
+    const listIds = async () => (await queryTexts(target, 'SELECT id FROM dashboard')).map(Number)
+    const countRowsRead = () => scene.records.filter(({ value }) => valueAt(value, 'op') === 'r').length
+    const expectCopy = (table = 't') =>
+      scene.until(async () => {
+        expect(scene.stateOf(table)?.state).toMatch(/streaming|polled/)
+        expect(await read(target, table)).toEqual(await read(source, table))
+        expect((await target.listTables()).filter((one) => !one.isElsewhere && one.name.startsWith('_ottla'))).toEqual([])
+      })
+    const repair = async () => {
+      scene.offsets.delete([...scene.offsets.keys()].find((partition) => partition.endsWith('.t"}'))!)
+      await scene.start()
+    }
+    const stepUntilRead = async (rowCount: number) => {
+      for (const wanted = countRowsRead() + rowCount; countRowsRead() < wanted; ) await scene.step()
+    }
+    /** Fails unless the reader's index still exists. */
+    const dropIndex = () => run(target, isPostgres ? 'DROP INDEX by_b' : 'DROP INDEX by_b ON t')
+
+    beforeAll(async () => {
+      folder = mkdtempSync(join(tmpdir(), 'ottla-live-'))
+      server = await launch()
+    }, 600_000)
+    beforeEach(async () => {
+      const [shop, copy] = [`shop${++count}`, `copy${count}`]
+      for (const name of [shop, copy]) await server.sql(isPostgres ? 'postgres' : 'mysql', `CREATE DATABASE ${name}`)
+      const login = { 'connection.username': server.user, 'connection.password': server.password }
+      const settings = { ...login, 'connection.url': to === 'SQLite' ? `jdbc:sqlite:${join(folder, copy)}` : server.url(copy) }
+      const connect = (url: string) => {
+        const address = addressOfSink({ ...login, 'connection.url': url })
+        return address.dialect.connect({ ...address, mayCreate: true })
+      }
+      source = await connect(server.url(shop))
+      target = await connect(settings['connection.url'])
+      const own = isPostgres
+        ? {
+            'database.dbname': shop,
+            'slot.name': shop,
+            'publication.autocreate.mode': 'filtered',
+            'publish.via.partition.root': 'true',
+            'interval.handling.mode': 'string',
+            'copy.check.interval.ms': '50',
+          }
+        : {
+            'database.server.id': '7001',
+            'database.include.list': shop,
+            'include.schema.changes': 'false',
+            'bigint.unsigned.handling.mode': 'precise',
+            'schema.history.internal': 'io.debezium.storage.file.history.FileSchemaHistory',
+            'schema.history.internal.file.filename': join(folder, shop),
+          }
+      const common = {
+        'database.hostname': '127.0.0.1',
+        'database.port': String(server.port),
+        'database.user': server.user,
+        'database.password': server.password,
+        'topic.prefix': 'db',
+        'skipped.operations': 'none',
+        'event.converting.failure.handling.mode': 'fail',
+        'retriable.restart.connector.wait.ms': '0',
+        'copy.exact': 'true',
+        'copy.alter.mode': 'always',
+        'copy.column.types': 'true',
+        'copy.refresh.interval.ms': '0',
+        'incremental.snapshot.chunk.size': '5',
+      }
+      scene = new CopyScene(plugin, Object.assign(common, own), { settings })
+      const rows = Array.from({ length: ROW_COUNT }, (_, id) => `(${id}, 'a', ${id})`)
+      await run(source, 'CREATE TABLE t (id int PRIMARY KEY, a text, b int)', `INSERT INTO t VALUES ${rows}`)
+      await scene.start()
+      await expectCopy()
+      await run(target, 'CREATE INDEX by_b ON t (b)', 'CREATE VIEW dashboard AS SELECT id FROM t')
+    }, 300_000)
+    afterEach(async () => {
+      await scene.stop()
+      if (isPostgres) await queryTexts(source, 'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active')
+      await Promise.all([source.close(), target.close()])
+    })
+    afterAll(async () => {
+      await server?.stop()
+      rmSync(folder, { recursive: true })
+    })
+
+    it('adds, renames and drops columns without a read, also if both tasks repeat their records', async () => {
+      for (const clauses of [['ADD c int', `ADD d varchar(9) NOT NULL DEFAULT 'a, b'`], ['RENAME COLUMN d TO e', 'DROP a']]) {
+        for (const [id, clause] of clauses.entries())
+          await run(source, `UPDATE t SET b = b + 1 WHERE id = ${id}`, `ALTER TABLE t ${clause}`, 'UPDATE t SET c = b WHERE id = 9')
+        await expectCopy()
+        await scene.start()
+        await scene.startSink({ repeats: true })
+        await run(source, 'UPDATE t SET b = b + 1 WHERE id = 7')
+        await expectCopy()
+      }
+      expect([countRowsRead(), scene.worker.gaps]).toEqual([ROW_COUNT, []])
+      await dropIndex()
+    })
+
+    it('resumes a read after a crash, and deletes other rows only at its end', async () => {
+      await run(target, 'INSERT INTO t (id) VALUES (-1), (1000)')
+      await repair()
+      await stepUntilRead(5)
+      await run(source, 'INSERT INTO t (id) VALUES (-2), (2000)', 'UPDATE t SET b = 0 WHERE id IN (1, 6, 30)')
+      await scene.start()
+      await scene.startSink({ repeats: true })
+      await stepUntilRead(10)
+      expect(await listIds()).toEqual(expect.arrayContaining([-1, 1000, ...Array(ROW_COUNT).keys()]))
+      await expectCopy()
+      expect([scene.countReads('t'), scene.worker.gaps]).toEqual([2, []])
+      expect(countRowsRead()).toBeLessThanOrEqual(2 * ROW_COUNT)
+      await dropIndex()
+    })
+
+    it('deletes nothing after a read of which the sink has missed a part, and stops at a dropped copy', async () => {
+      await repair()
+      await stepUntilRead(5)
+      while ((await scene.step({ delivered: false })) === 0);
+      await scene.until(() => expect(scene.stateOf('t')?.state).toBe('streaming'))
+      expect(await listIds()).toHaveLength(ROW_COUNT)
+      expect(scene.worker.gaps).toEqual([expect.stringContaining('has not seen all events')])
+      await repair()
+      await expectCopy()
+      await run(target, 'DROP VIEW dashboard', 'DROP TABLE t')
+      await run(source, 'UPDATE t SET b = 0 WHERE id = 1')
+      await scene.until(() => expect(scene.worker.gaps[1]).toContain('was dropped in the target'))
+    })
+
+    it('holds no lock between chunks, and shows the old rows until a new key or type is complete', async () => {
+      const dropKey = isPostgres ? 'DROP CONSTRAINT t_pkey' : 'DROP PRIMARY KEY'
+      await run(source, `ALTER TABLE t ${isPostgres ? 'ALTER b TYPE' : 'MODIFY b'} bigint`)
+      await stepUntilRead(5)
+      for (const clause of [`${dropKey}, ADD PRIMARY KEY (b, id)`, dropKey, 'ADD PRIMARY KEY (id)']) {
+        await run(source, 'UPDATE t SET b = b + 5000000000', `ALTER TABLE t ${clause}`)
+        for (const readCount = scene.countReads('t'); scene.countReads('t') === readCount; ) await scene.step()
+        while (scene.stateOf('t')?.state === 'reading') {
+          expect(await listIds()).toHaveLength(ROW_COUNT)
+          await scene.step()
+        }
+        await expectCopy()
+      }
+      expect(scene.worker.gaps).toEqual([])
+      await dropIndex()
+    })
+
+    it.each([...Array(SEED_COUNT).keys()])('never hides a row through random writes, migrations and crashes: %i', async (seed) => {
+      const random = new SeededRandom(seed)
+      const pick = <T>(items: readonly T[]) => items[Math.floor(random.float() * items.length)]!
+      // Only odd rows are deleted or moved.
+      const even = [...Array(ROW_COUNT / 2).keys()].map((half) => 2 * half)
+      const columns: string[] = []
+      if (isPostgres) await run(source, `UPDATE t SET a = ${LARGE} WHERE id % 3 = 0`)
+      for (let turn = 1; turn <= 80; turn++) {
+        const newId = pick([-1, 1]) * (100 + turn)
+        const free = ['v', 'w', 'x', 'y', `c${turn}`].filter((name) => !columns.includes(name))
+        const add = () => columns[columns.push(pick(free)) - 1]
+        const write = () => run(source, `UPDATE t SET ${pick(['b', ...columns])} = ${turn} WHERE id % 7 = ${turn % 7}`)
+        await write()
+        await pick<() => unknown>([
+          ...Array(8).fill(write),
+          () => run(source, `INSERT INTO t (id) VALUES (${newId})`, `DELETE FROM t WHERE id = ${pick(even) + 1}`),
+          () => run(source, `UPDATE t SET id = ${newId} WHERE id = ${pick(even) + 1}`),
+          () => run(source, `ALTER TABLE t ADD ${add()} int ${pick(['', `DEFAULT ${turn}`])}`),
+          () => columns[0] && run(source, `ALTER TABLE t RENAME COLUMN ${columns.shift()} TO ${add()}`),
+          () => columns[1] && run(source, `ALTER TABLE t DROP ${columns.shift()}`),
+          () => scene.flush(),
+          () => scene.step({ written: false }).then(() => scene.start()),
+          () => scene.startSink({ repeats: true }),
+          () => (scene.stateOf('t')?.state === 'streaming' ? expectCopy().then(repair) : undefined),
+        ])()
+        if (random.float() < 0.8) await scene.step()
+        expect(await listIds()).toEqual(expect.arrayContaining(even))
+      }
+      await expectCopy()
+      expect(scene.worker.gaps).toEqual([])
+    })
+
+    if (from === to)
+      it('keeps the types of columns, also of those that are added with a default', async () => {
+        if (isPostgres) {
+          for (const one of [source, target]) await run(one, 'CREATE EXTENSION citext; CREATE EXTENSION hstore; CREATE EXTENSION ltree')
+          await run(source, `CREATE TYPE mood AS ENUM ('sad', 'so, so'); CREATE TYPE pair AS (a int, b text); CREATE DOMAIN price AS numeric(6, 2)`)
+        }
+        const cases = (isPostgres ? postgresColumns : mariadbColumns.slice(0, -2)).map(([type, ...values]) => [type.replace(/ DEFAULT.*/, ''), ...values])
+        const rows = [1, 2].map((id) => `(${id}, ${cases.map((one) => one[id] ?? 'NULL')})`)
+        await run(source, `CREATE TABLE u (id int PRIMARY KEY, ${cases.map(([type], at) => `c${at} ${type}`)})`, `INSERT INTO u VALUES ${rows}`)
+        await expectCopy('u')
+        const select = isPostgres
+          ? `SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'u'::regclass ORDER BY attnum`
+          : `SELECT CONCAT(column_type, IFNULL(collation_name, '')) FROM information_schema.columns WHERE table_schema = DATABASE() AND table_name = 'u' ORDER BY ordinal_position`
+        const copied = (await queryTexts(target, select)).flat()
+        expect((await queryTexts(source, select)).flat().filter((type, at) => type !== copied[at])).toEqual(
+          isPostgres ? ['price', 'character varying(5)', '"char"', 'mood', 'pair', 'mood[]'] : ['bit(1)'],
+        )
+        const added = isPostgres ? cases : [['boolean', 'true'], ['decimal(5, 2)', '-1.005'], ["enum('a', 'b')", "'b'"], ['bigint unsigned', '18446744073709551615']]
+        await run(source, `ALTER TABLE t ${added.map(([type, value], at) => `ADD c${at} ${type} DEFAULT ${value}`)}`)
+        await expectCopy()
+        expect([scene.countReads('t'), scene.worker.gaps]).toEqual([1, []])
+      })
+
+    if (isPostgres) {
+      it('lets only the table wait whose migration a view prevents, and names the view', async () => {
+        await run(target, 'CREATE VIEW letters AS SELECT a FROM t')
+        await run(source, 'ALTER TABLE t DROP a', 'UPDATE t SET b = 0', 'CREATE TABLE u (id int PRIMARY KEY)', 'INSERT INTO u VALUES (1)')
+        await scene.until(async () => expect(await read(target, 'u')).toEqual(['id', '1']))
+        expect(scene.worker.gaps).toEqual([expect.stringMatching(/waits.*view letters/s)])
+        await run(target, 'DROP VIEW letters')
+        await expectCopy()
+        expect(scene.countReads('t')).toBe(1)
+      })
+
+      it('reads a partitioned table again only for a partition with rows', async () => {
+        await run(source, `CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); INSERT INTO p VALUES (1)`)
+        await expectCopy('p')
+        await run(source, 'CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2)', 'ALTER TABLE p ADD c int DEFAULT 3')
+        await expectCopy('p')
+        await run(source, 'INSERT INTO p VALUES (2)')
+        await expectCopy('p')
+        expect(scene.countReads('p')).toBe(1)
+        await run(source, 'CREATE TABLE p3 (LIKE p); INSERT INTO p3 VALUES (3); ALTER TABLE p ATTACH PARTITION p3 DEFAULT')
+        await expectCopy('p')
+      })
+    }
+  })
+}

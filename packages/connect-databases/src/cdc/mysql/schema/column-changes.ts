@@ -1,0 +1,37 @@
+/** Recognizes the clauses of ALTER TABLE whose effect on existing rows is the same in every session and SQL mode. */
+import { type Column, isSameName, labelsOf } from './table.ts'
+
+/** A statement that only adds, renames and drops columns. */
+export interface ColumnChanges {
+  /** The former name of each renamed column. */
+  readonly renames: ReadonlyMap<string, string>
+  /** The new columns in which existing rows have the default. They have null in the others. */
+  readonly filled: readonly string[]
+}
+
+/** Whether existing rows get exactly the literal that a new column's definition has as its default. */
+export function hasPlainDefault(column: Column, definition: string): boolean {
+  const literal = /\bDEFAULT\s+('[ -&(-[\]-~]*'|[-\w.]+)(?=$|\s+[a-z])/i.exec(definition)?.[1] ?? ''
+  const text = literal.replace(/^'(.*)'$/, '$1')
+  if (literal === '' || text.toLowerCase() !== column.defaultExpression?.toLowerCase()) return false
+  if (column.kind === 'integer' || column.kind === 'boolean') return /^(-?\d+|true|false)$/i.test(text)
+  if (column.kind === 'decimal') return /^-?\d+(\.\d+)?$/.test(text)
+  if (text === literal || text.endsWith(' ')) return false
+  return column.kind === 'text' || (column.kind === 'enum' && labelsOf(column).includes(text))
+}
+
+/** Returns undefined if no column has changed, or if a name has passed from one column to another. */
+export function describeColumnChanges(
+  before: readonly Column[],
+  after: readonly { readonly column: Column; readonly oldName: string | undefined }[],
+): ColumnChanges | undefined {
+  const changed = after.filter(({ column, oldName }) => column.name !== oldName)
+  if (changed.length === 0 && after.length === before.length) return undefined
+  if (changed.some(({ column }) => before.some(({ name }) => isSameName(name, column.name)))) return undefined
+  return {
+    renames: new Map(changed.flatMap(({ column, oldName }) => (oldName === undefined ? [] : [[column.name, oldName]]))),
+    filled: changed.flatMap(({ column, oldName }) =>
+      oldName === undefined && column.defaultExpression !== undefined ? column.name : [],
+    ),
+  }
+}

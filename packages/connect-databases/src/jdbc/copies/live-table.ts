@@ -1,0 +1,237 @@
+import { createHash } from 'node:crypto'
+import { ROW_NUMBER } from '@ottla/connect/formats'
+import { IncompleteCopyError, type ReadStep, TableBlockedError } from '@ottla/connect/internal/changes'
+import { type Column, qualifiedName, queryTexts, quoteTable, type TableName } from '../../sql/database.ts'
+import { SqlError } from '../../sql/sql-error.ts'
+import type { JdbcDatabase } from '../jdbc-database.ts'
+import { type DeclaredColumn, type LayoutDifference, targetDdl } from './target-ddl.ts'
+
+/**
+ * - `merge`: rows go to the table, and their keys to the work table. At the end, the rows with other keys are deleted.
+ * - `swap`: rows go to the work table, and replace those of the table at the end.
+ */
+export interface TrackedRead extends ReadStep {
+  readonly mode: 'merge' | 'swap'
+}
+
+/** The table that the source wants. */
+export interface WantedTable {
+  /** The former name of each renamed column. */
+  readonly renames: ReadonlyMap<string, string>
+  create(table: TableName, columns: 'all' | 'key'): string
+  /** Returns the DEFAULT clause that fills the existing rows of a new column, or an empty string. */
+  defaultOf(column: Column, type: string): string
+}
+
+const LOCKED = /^(55P03|ER_LOCK_WAIT_TIMEOUT)$/
+const IN_USE = /^(2BP01|ER_FK_COLUMN_CANNOT_\w+|ER_DEPENDENT_BY_\w+|ER_FK_CANNOT_DROP_PARENT|ER_DROP_INDEX_FK)$/
+/** An upsert would keep the old spelling of such a key. */
+const IGNORES_CASE = /citext$|COLLATE \w+_ci$/
+
+export function droppedError(table: TableName): IncompleteCopyError {
+  return new IncompleteCopyError(`the table ${qualifiedName(table)} was dropped in the target`)
+}
+
+/**
+ * Changes one copy without taking it from its readers. Two more tables exist during a read, so that the read outlasts the
+ * task. Each operation starts from the catalog, and can therefore be repeated after a failure at any point.
+ */
+export class LiveTable {
+  readonly name: TableName
+  readonly work: TableName
+  /** It has one `TrackedRead`. It is filled last and dropped first. */
+  readonly #state: TableName
+  readonly #spares: readonly [TableName, TableName]
+  readonly #database: JdbcDatabase
+
+  constructor(database: JdbcDatabase, name: TableName, topic: string) {
+    const digest = createHash('sha256').update(`${topic}\0${name.name}`).digest('hex').slice(0, 16)
+    const beside = (suffix: string) => ({ ...name, name: `_ottla_${digest}_${suffix}` })
+    this.name = name
+    this.work = beside('rows')
+    this.#state = beside('read')
+    this.#spares = [beside('new'), beside('old')]
+    this.#database = database
+  }
+
+  async loadRead(): Promise<TrackedRead | undefined> {
+    if ((await this.#readColumns(this.#state)).length === 0) return undefined
+    const [[id, mode, step] = []] = await this.#query(`SELECT id, mode, step FROM ${this.#quote(this.#state)}`)
+    return id === undefined ? undefined : { id, mode: mode as TrackedRead['mode'], step: Number(step) }
+  }
+
+  async storeStep(step: number): Promise<void> {
+    await (await this.#database.connection()).write([{ sql: `UPDATE ${this.#quote(this.#state)} SET step = ${step}` }])
+  }
+
+  drop(): Promise<void> {
+    return this.#run([...this.#cleanUp, this.#drop(this.name)])
+  }
+
+  /** Empties the table at once, for a read whose end the sink may not see. */
+  async replace(wanted: WantedTable, { keepsColumns }: { readonly keepsColumns: boolean }): Promise<void> {
+    const keepsTable = keepsColumns && (await this.#readColumns(this.name)).length > 0
+    const created = [this.#drop(this.name), wanted.create(this.name, 'all')]
+    await this.#run([...this.#cleanUp, ...(keepsTable ? [`DELETE FROM ${this.#quote(this.name)}`] : created)])
+  }
+
+  async alter(wanted: WantedTable): Promise<void> {
+    const difference = await this.#rename(wanted)
+    const isAmbiguous = difference.dropped.some(({ name }) => [...wanted.renames.values()].includes(name))
+    if (isAmbiguous || difference.hasOtherKey)
+      throw new IncompleteCopyError(`the columns of ${qualifiedName(this.name)} were changed in the target`)
+    await this.#run([...(await this.#changeColumns(difference, wanted)), this.#drop(this.work)])
+  }
+
+  /** The read of a new table is not tracked, because it has no old rows to remove. */
+  async beginRead({ id, step }: ReadStep, wanted: WantedTable, isFirst: boolean): Promise<void> {
+    const current = await this.#readColumns(this.name)
+    // A copy has no required column outside its key. The constraints of another table could reject the rows.
+    if (current.length === 0 || (isFirst && current.some(({ isKey, isRequired }) => isRequired && !isKey)))
+      return this.replace(wanted, { keepsColumns: false })
+    const mode = (await this.#prepareMerge(await this.#rename(wanted), wanted)) ? 'merge' : 'swap'
+    const state = this.#quote(this.#state)
+    await this.#run([
+      ...(mode === 'merge' ? [this.#drop(this.work), wanted.create(this.work, 'key')] : []),
+      `CREATE TABLE ${state} (id VARCHAR(32) PRIMARY KEY, mode VARCHAR(8), step BIGINT)`,
+      `INSERT INTO ${state} VALUES (${[id, mode].map(this.#database.dialect.literal)}, ${step})`,
+    ])
+  }
+
+  async finishRead({ mode }: TrackedRead): Promise<void> {
+    const difference = await this.#compare()
+    const [target, work] = [this.#quote(this.name), this.#quote(this.work)]
+    const names = difference.wanted.map(({ name }) => this.#database.dialect.quote(name))
+    if (mode === 'merge') {
+      const isSame = names.map((name) => `${work}.${name} = ${target}.${name}`).join(' AND ')
+      return this.#run([
+        `DELETE FROM ${target} WHERE NOT EXISTS (SELECT 1 FROM ${work} WHERE ${isSame})`,
+        ...this.#cleanUp,
+      ])
+    }
+    const fill = (table: TableName) => `INSERT INTO ${this.#quote(table)} (${names}) SELECT ${names} FROM ${work}`
+    const { dropped, added, retyped, hasOtherKey } = difference
+    const rebuild = { ...difference, table: this.name, spares: this.#spares, fill }
+    const statements =
+      hasOtherKey || dropped.length + added.length + retyped.length > 0
+        ? await this.#ddl.rebuild(rebuild, await this.#database.connection())
+        : [`DELETE FROM ${target}`, fill(this.name)]
+    await this.#run([...statements, ...this.#cleanUp])
+  }
+
+  get #ddl() {
+    return targetDdl[this.#database.dialect.name]
+  }
+
+  get #cleanUp(): string[] {
+    return [this.#state, this.work, ...this.#spares].map((table) => this.#drop(table))
+  }
+
+  /** Creates the wanted table as the work table, applies the renames, and returns the remaining difference. */
+  async #rename(wanted: WantedTable): Promise<LayoutDifference> {
+    const { quote } = this.#database.dialect
+    await this.#run([...this.#cleanUp, wanted.create(this.work, 'all')])
+    const difference = await this.#compare()
+    const free = new Set(difference.dropped.map(({ name }) => name))
+    const renames = difference.added.flatMap(({ name }) => {
+      const former = wanted.renames.get(name)
+      return former !== undefined && free.delete(former)
+        ? this.#alter(`RENAME COLUMN ${quote(former)} TO ${quote(name)}`)
+        : []
+    })
+    if (renames.length === 0) return difference
+    await this.#run(renames)
+    return this.#compare()
+  }
+
+  /** Gives the table the wanted columns if old and new rows can be in it together, and returns whether they can. */
+  async #prepareMerge(difference: LayoutDifference, wanted: WantedTable): Promise<boolean> {
+    const { retype, selectUniqueIndexes } = this.#ddl
+    const { retyped, hasOtherKey } = difference
+    const isUnstable = (key: DeclaredColumn) =>
+      key.name === ROW_NUMBER || retyped.includes(key) || IGNORES_CASE.test(key.type)
+    if (hasOtherKey || difference.wanted.some((column) => column.isKey && isUnstable(column))) return false
+    if ((retyped.length > 0 && !retype) || (await this.#query(selectUniqueIndexes(this.name))).length > 0) return false
+    try {
+      if (retyped.length > 0) await this.#run([this.#alter(retyped.map(retype!).join())])
+    } catch (error) {
+      // The old values have no conversion to the new type.
+      if (error instanceof SqlError && error.failureClass === 'permanent') return false
+      throw error
+    }
+    await this.#run(await this.#changeColumns(difference, wanted))
+    return true
+  }
+
+  async #changeColumns({ dropped, added }: LayoutDifference, wanted: WantedTable): Promise<string[]> {
+    const { quote } = this.#database.dialect
+    const described = (await (await this.#database.connection()).describe(this.work))!
+    const add = ({ name, type }: DeclaredColumn) =>
+      `ADD ${quote(name)} ${type} NULL${wanted.defaultOf(described.find((column) => column.name === name)!, type)}`
+    return [...dropped.map(({ name }) => `DROP COLUMN ${quote(name)}`), ...added.map(add)].map((clause) =>
+      this.#alter(clause),
+    )
+  }
+
+  async #compare(): Promise<LayoutDifference> {
+    const [current, wanted] = [await this.#readColumns(this.name), await this.#readColumns(this.work)]
+    if (current.length === 0 || wanted.length === 0) throw droppedError(current.length === 0 ? this.name : this.work)
+    const find = (columns: readonly DeclaredColumn[], { name }: DeclaredColumn) =>
+      columns.find((one) => one.name === name)
+    const lacksKey = (one: readonly DeclaredColumn[], other: readonly DeclaredColumn[]) =>
+      other.some((column) => column.isKey && !find(one, column)?.isKey)
+    return {
+      current,
+      wanted,
+      dropped: current.filter((column) => !find(wanted, column)),
+      added: wanted.filter((column) => !find(current, column)),
+      retyped: wanted.filter((column) => (find(current, column) ?? column).type !== column.type),
+      hasOtherKey: lacksKey(current, wanted) || lacksKey(wanted, current),
+    }
+  }
+
+  async #readColumns(table: TableName): Promise<DeclaredColumn[]> {
+    const rows = await this.#query(this.#ddl.selectColumns(table))
+    return rows.map(([name = '', type = '', key, required]) => ({
+      name,
+      type,
+      isKey: key === '1',
+      isRequired: required === '1',
+    }))
+  }
+
+  async #run(statements: readonly string[]): Promise<void> {
+    if (statements.length === 0) return
+    try {
+      await (await this.#database.connection()).write(
+        [...this.#ddl.limitLockWait, ...statements].map((sql) => ({ sql })),
+      )
+    } catch (error) {
+      if (!(error instanceof SqlError)) throw error
+      const { code = '', message } = error
+      const isInUse =
+        IN_USE.test(code) ||
+        (code === '0A000' && /depends on|references/.test(message)) ||
+        /error in (index|view|trigger)/.test(message)
+      // PostgreSQL's hint would have the user drop the table.
+      const reason = message.replace(/ Use (DROP|TRUNCATE) \.\.\. CASCADE[^)]*/, '')
+      throw isInUse || LOCKED.test(code) ? new TableBlockedError(reason, { isBrief: !isInUse }) : error
+    }
+  }
+
+  async #query(sql: string): Promise<string[][]> {
+    return queryTexts(await this.#database.connection(), sql)
+  }
+
+  #alter(clause: string): string {
+    return `ALTER TABLE ${this.#quote(this.name)} ${clause}`
+  }
+
+  #drop(table: TableName): string {
+    return `DROP TABLE IF EXISTS ${this.#quote(table)}`
+  }
+
+  #quote(table: TableName): string {
+    return quoteTable(this.#database.dialect, table)
+  }
+}

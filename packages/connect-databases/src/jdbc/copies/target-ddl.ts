@@ -1,0 +1,163 @@
+/** The catalog queries and statements with which each database changes a table while people read it. */
+import { mysql } from '../../mysql/mysql-dialect.ts'
+import { backQuoted, mysqlLiteral } from '../../mysql/mysql-text.ts'
+import { keyNumbersOf } from '../../postgres/key-columns.ts'
+import { postgres } from '../../postgres/postgres-dialect.ts'
+import { type Connection, type Dialect, queryTexts, quoteTable, type TableName } from '../../sql/database.ts'
+import { doubleQuoted, singleQuoted } from '../../sql/standard-sql.ts'
+
+export interface DeclaredColumn {
+  readonly name: string
+  /** The type as the catalog writes it, so that equal types are equal strings. */
+  readonly type: string
+  readonly isKey: boolean
+  readonly isRequired: boolean
+}
+
+export interface LayoutDifference {
+  readonly current: readonly DeclaredColumn[]
+  readonly wanted: readonly DeclaredColumn[]
+  readonly dropped: readonly DeclaredColumn[]
+  readonly added: readonly DeclaredColumn[]
+  readonly retyped: readonly DeclaredColumn[]
+  readonly hasOtherKey: boolean
+}
+
+interface Rebuild extends LayoutDifference {
+  readonly table: TableName
+  /** Two free names. */
+  readonly spares: readonly [TableName, TableName]
+  /** Returns the statement that inserts the new rows into a table. */
+  fill(table: TableName): string
+}
+
+interface TargetDdl {
+  /** Selects the fields of `DeclaredColumn`, with 1 for true. */
+  selectColumns(table: TableName): string
+  /** Selects the unique indexes beside the primary key. */
+  selectUniqueIndexes(table: TableName): string
+  /** Other readers queue behind a statement that waits for a lock. */
+  readonly limitLockWait: readonly string[]
+  /** Returns the clause that converts a column's values in place. */
+  retype?(column: DeclaredColumn): string
+  /** Returns the statements that show readers new rows, columns and keys at once. */
+  rebuild(rebuild: Rebuild, connection: Connection): Promise<string[]>
+  /** Returns those of a source's column types that this server has. They come from a topic, so they are not trusted. */
+  acceptTypes?(types: readonly string[], connector: unknown, connection: Connection): Promise<string[]>
+}
+
+const keysOf = (columns: readonly DeclaredColumn[], quote: Dialect['quote']) =>
+  columns.filter(({ isKey }) => isKey).map(({ name }) => quote(name))
+const regclass = (table: TableName) => `to_regclass(${postgres.literal(quoteTable(postgres, table))})`
+const alterType = ({ name, type }: DeclaredColumn, value: string) =>
+  `ALTER ${doubleQuoted(name)} DROP DEFAULT, ALTER ${doubleQuoted(name)} TYPE ${type} USING ${value}::${type}`
+
+const postgresDdl: TargetDdl = {
+  selectColumns: (table) => `SELECT attname, format_type(atttypid, atttypmod),
+      EXISTS (SELECT FROM pg_index i WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (${keyNumbersOf('i')}))::int,
+      attnotnull::int
+    FROM pg_attribute WHERE attrelid = ${regclass(table)} AND attnum > 0 AND NOT attisdropped ORDER BY attnum`,
+  selectUniqueIndexes: (table) =>
+    `SELECT 1 FROM pg_index WHERE indrelid = ${regclass(table)} AND (indisunique OR indisexclusion) AND NOT indisprimary`,
+  // Autovacuum gives way after one second.
+  limitLockWait: [`SET LOCAL lock_timeout = '1500ms'`],
+  retype: (column) => alterType(column, doubleQuoted(column.name)),
+
+  async rebuild({ table, current, wanted, dropped, added, retyped, hasOtherKey, fill }, connection) {
+    const target = quoteTable(postgres, table)
+    const select = `SELECT conname FROM pg_constraint WHERE conrelid = ${regclass(table)} AND contype = 'p'`
+    const oldKey = [
+      ...(await queryTexts(connection, select)).map(([name]) => `DROP CONSTRAINT ${doubleQuoted(name!)}`),
+      ...keysOf(current, doubleQuoted).map((name) => `ALTER ${name} DROP NOT NULL`),
+    ]
+    const clauses = [
+      ...(hasOtherKey ? oldKey : []),
+      ...dropped.map(({ name }) => `DROP ${doubleQuoted(name)}`),
+      ...added.map(({ name, type }) => `ADD ${doubleQuoted(name)} ${type}`),
+      ...retyped.map((column) => alterType(column, 'NULL')),
+      ...(hasOtherKey ? [`ADD PRIMARY KEY (${keysOf(wanted, doubleQuoted)})`] : []),
+    ]
+    return [`TRUNCATE ${target}`, ...clauses.map((clause) => `ALTER TABLE ${target} ${clause}`), fill(table)]
+  },
+
+  async acceptTypes(types, connector, connection) {
+    const plain = types.filter((type) => /^[\w .]+(\(\w+(,-?\w+)?\))?[a-z ]*(\[\])?$/.test(type))
+    if (connector !== 'postgresql' || plain.length === 0) return []
+    const select = `SELECT name FROM unnest(ARRAY[${plain.map(singleQuoted)}]) name WHERE to_regtype(name) IS NOT NULL`
+    return (await queryTexts(connection, select)).flat()
+  },
+}
+
+const inMysql = ({ schema, name }: TableName) =>
+  `table_schema = ${schema === undefined ? 'DATABASE()' : mysqlLiteral(schema)} AND table_name = ${mysqlLiteral(name)}`
+const defineInMysql = ({ name, type, isKey }: DeclaredColumn) =>
+  `${backQuoted(name)} ${type} ${isKey ? 'NOT ' : ''}NULL`
+/** The catalog shows a question mark for some characters of a label. */
+const MYSQL_TYPE =
+  /^(?:(?:(?:tiny|small|medium|big)?int|decimal|(?:var)?(?:char|binary)|(?:tiny|medium|long)?(?:text|blob)|(?:date)?time|timestamp|float|double)(?:\(\d+(?:,\d+)?\))?(?: unsigned)?|(?:enum|set)\((?:'[^'\\?]*',?)+\))(?: COLLATE (\w+))?$/
+
+const mysqlDdl: TargetDdl = {
+  selectColumns: (table) => `SELECT column_name, CONCAT_WS(' COLLATE ', CAST(column_type AS CHAR), collation_name),
+      column_key = 'PRI', is_nullable = 'NO'
+    FROM information_schema.columns WHERE ${inMysql(table)} ORDER BY ordinal_position`,
+  selectUniqueIndexes: (table) =>
+    `SELECT 1 FROM information_schema.statistics WHERE ${inMysql(table)} AND NOT non_unique AND index_name <> 'PRIMARY'`,
+  limitLockWait: ['SET SESSION lock_wait_timeout = 1'],
+  retype: (column) => `MODIFY ${defineInMysql(column)}`,
+
+  // DDL is not transactional here. Views and grants go by the table's name, and LIKE copies its indexes.
+  async rebuild({ table, spares, current, wanted, dropped, added, retyped, fill }) {
+    const [target, next, old] = [table, ...spares].map((one) => quoteTable(mysql, one))
+    const wasKey = (column: DeclaredColumn) => current.some(({ name, isKey }) => isKey && name === column.name)
+    const clauses = [
+      ...(current.some(({ isKey }) => isKey) ? ['DROP PRIMARY KEY'] : []),
+      ...dropped.map(({ name }) => `DROP ${backQuoted(name)}`),
+      ...added.map((column) => `ADD ${defineInMysql(column)}`),
+      ...wanted
+        .filter((column) => retyped.includes(column) || wasKey(column))
+        .map((column) => `MODIFY ${defineInMysql(column)}`),
+      `ADD PRIMARY KEY (${keysOf(wanted, backQuoted)})`,
+    ]
+    return [
+      `DROP TABLE IF EXISTS ${next}, ${old}`,
+      `CREATE TABLE ${next} LIKE ${target}`,
+      `ALTER TABLE ${next} ${clauses}`,
+      fill(spares[0]),
+      `RENAME TABLE ${target} TO ${old}, ${next} TO ${target}`,
+    ]
+  },
+
+  async acceptTypes(types, connector, connection) {
+    if (connector !== 'mysql' && connector !== 'mariadb') return []
+    const select = 'SELECT * FROM information_schema.collation_character_set_applicability'
+    const collations = new Set<string | undefined>([undefined, ...(await queryTexts(connection, select)).flat()])
+    return types.filter((type) => MYSQL_TYPE.test(type) && collations.has(MYSQL_TYPE.exec(type)![1]))
+  },
+}
+
+const sqliteDdl: TargetDdl = {
+  selectColumns: ({ name }) => `SELECT name, type, pk > 0, "notnull" FROM pragma_table_info(${singleQuoted(name)})`,
+  selectUniqueIndexes: ({ name }) =>
+    `SELECT 1 FROM pragma_index_list(${singleQuoted(name)}) WHERE "unique" AND origin <> 'pk'`,
+  limitLockWait: [],
+
+  // Views go by the table's name.
+  async rebuild({ table, wanted, fill }, connection) {
+    const target = doubleQuoted(table.name)
+    const select = `SELECT sql FROM sqlite_master
+      WHERE tbl_name = ${singleQuoted(table.name)} COLLATE NOCASE AND type IN ('index', 'trigger') AND sql IS NOT NULL`
+    const columns = wanted.map(({ name, type, isKey }) => `${doubleQuoted(name)} ${type}${isKey ? ' NOT NULL' : ''}`)
+    return [
+      `DROP TABLE ${target}`,
+      `CREATE TABLE ${target} (${columns}, PRIMARY KEY (${keysOf(wanted, doubleQuoted)}))`,
+      fill(table),
+      ...(await queryTexts(connection, select)).flat(),
+    ]
+  },
+}
+
+export const targetDdl: Readonly<Record<Dialect['name'], TargetDdl>> = {
+  PostgreSQL: postgresDdl,
+  MySQL: mysqlDdl,
+  SQLite: sqliteDdl,
+}

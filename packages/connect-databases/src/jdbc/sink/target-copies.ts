@@ -1,0 +1,188 @@
+import type { SinkContext, SinkRecord, TopicPartition } from '@ottla/connect'
+import {
+  type Alteration,
+  advanceRead,
+  type Change,
+  type CopyCore,
+  findReadStep,
+  type TableLayout,
+} from '@ottla/connect/internal/changes'
+import type { TableName } from '../../sql/database.ts'
+import { droppedError, LiveTable, type TrackedRead, type WantedTable } from '../copies/live-table.ts'
+import { targetDdl } from '../copies/target-ddl.ts'
+import type { JdbcDatabase } from '../jdbc-database.ts'
+import { fieldsOf, type RecordField } from './record-fields.ts'
+import type { RowPlanner } from './row-plan.ts'
+import type { SinkSettings } from './sink-settings.ts'
+import { tableOfTopic } from './table-name.ts'
+
+export interface TargetCopy {
+  readonly table: LiveTable
+  /** Whether a read has filled the table, so that a new one in its place would lack rows. */
+  readonly mustExist: boolean
+  read: TrackedRead | undefined
+  /** The highest step of `read` that the task has seen. */
+  step: number
+}
+
+interface Parts {
+  readonly settings: SinkSettings
+  readonly context: SinkContext
+  readonly database: JdbcDatabase
+  readonly planner: RowPlanner
+  readonly core: CopyCore
+  readonly merges: boolean
+}
+
+const CHECK_EVERY_MS = 10_000
+const noteOf = (topic: string) => `copy-${topic}`
+const keyOf = ({ originalTopic, topic }: SinkRecord) => `${originalTopic} ${topic}`
+
+/** Follows the reads and migrations of a source with `copy.exact`. Its methods take unwrapped records. */
+export class TargetCopies {
+  readonly #parts: Parts
+  readonly #copies = new Map<string, TargetCopy>()
+  /** The table that the last read of each assigned topic has filled. */
+  readonly #filled = new Map<string, string>()
+  #checkAtMs = 0
+  /** The number of tables with each name at the last check. */
+  #counts = new Map<string, number>()
+
+  constructor(parts: Parts) {
+    this.#parts = parts
+  }
+
+  async open(partitions: readonly TopicPartition[]): Promise<void> {
+    const { notes, platform } = this.#parts.context
+    this.#checkAtMs = platform.clock.monotonicMs() + CHECK_EVERY_MS
+    const load = async (topic: string) => {
+      const table = (await notes?.read(noteOf(topic)))?.table
+      if (typeof table === 'string') this.#filled.set(topic, table)
+    }
+    await Promise.all(Array.from(new Set(partitions.map(({ topic }) => topic)), load))
+  }
+
+  close(partitions: readonly TopicPartition[]): void {
+    const topics = new Set(partitions.map(({ topic }) => topic))
+    for (const topic of topics) this.#filled.delete(topic)
+    for (const key of this.#copies.keys()) if (topics.has(key.split(' ')[0]!)) this.#copies.delete(key)
+  }
+
+  /** Returns a row's copy, and counts the row. It is a promise only for the first row. */
+  admit(row: SinkRecord, change: Change): TargetCopy | Promise<TargetCopy> {
+    const copy = this.#copies.get(keyOf(row))
+    if (copy === undefined) return this.#load(row).then(() => this.admit(row, change))
+    // A tombstone has no number.
+    if (copy.read !== undefined && change.source !== undefined)
+      copy.step = advanceRead({ id: copy.read.id, step: copy.step }, row.headers)
+    return copy
+  }
+
+  /** Call it when the admitted rows are written, and before their offsets are committed. */
+  async storeSteps(): Promise<void> {
+    for (const [key, copy] of this.#copies) {
+      if (copy.read === undefined || copy.read.step === copy.step || this.#parts.core.stopped?.has(key.split(' ')[0]!))
+        continue
+      await copy.table.storeStep(copy.step)
+      copy.read = { ...copy.read, step: copy.step }
+    }
+  }
+
+  async replace(row: SinkRecord, { replacement, source }: Change): Promise<void> {
+    const { scope, isFirst = false } = replacement!
+    const table = this.#forget(row)
+    const step = this.#parts.merges ? findReadStep(row.headers) : undefined
+    if (scope === 'drop') return this.#noteFilled(row, null).then(() => table.drop())
+    const wanted = await this.#describe(row, replacement!, source)
+    await (step ? table.beginRead(step, wanted, isFirst) : table.replace(wanted, { keepsColumns: scope === 'rows' }))
+    await this.#noteFilled(row, row.topic)
+  }
+
+  async alter(row: SinkRecord, { layout, source }: Alteration): Promise<void> {
+    const { read } = await this.#load(row)
+    if (read !== undefined) advanceRead(read, row.headers)
+    await this.#forget(row).alter(await this.#describe(row, layout, source))
+  }
+
+  /** Returns whether the table had old rows to remove. */
+  async finishRead(row: SinkRecord): Promise<boolean> {
+    const { read } = await this.#load(row)
+    if (read !== undefined) await this.#forget(row).finishRead(read)
+    return read !== undefined
+  }
+
+  /** Stops the topics whose tables are gone. A table without changes would otherwise stay missing. */
+  async findDropped(): Promise<void> {
+    const { context, database, core } = this.#parts
+    const nowMs = context.platform.clock.monotonicMs()
+    if (nowMs < this.#checkAtMs || this.#filled.size === 0 || core.stopped === undefined) return
+    this.#checkAtMs = nowMs + CHECK_EVERY_MS
+    const connection = await database.connection()
+    const counts = new Map<string, number>()
+    for (const { name } of await connection.listTables()) counts.set(name, (counts.get(name) ?? 0) + 1)
+    for (const [topic, name] of this.#filled) {
+      const table = this.#tableOf(name)
+      // Other schemas may have tables of that name, so only an unchanged count proves that it still exists.
+      if (core.stopped.has(topic) || counts.get(table.name) === (this.#counts.get(table.name) ?? 0)) continue
+      if ((await connection.describe(table)) !== undefined) continue
+      await core.stopped.stop({ originalTopic: topic, originalOffset: 0 }, droppedError(table).message, {
+        code: 'COPY_INCOMPLETE',
+      })
+    }
+    this.#counts = counts
+  }
+
+  #tableOf(topic: string): TableName {
+    return tableOfTopic(this.#parts.settings['table.name.format'], topic, this.#parts.database)
+  }
+
+  /** The target knows best how far an operation has come, also if it fails. */
+  #forget(row: SinkRecord): LiveTable {
+    this.#copies.delete(keyOf(row))
+    return new LiveTable(this.#parts.database, this.#tableOf(row.topic), row.originalTopic)
+  }
+
+  async #load(row: SinkRecord): Promise<TargetCopy> {
+    const table = this.#forget(row)
+    const read = await table.loadRead()
+    const copy = { table, read, step: read?.step ?? 0, mustExist: this.#filled.get(row.originalTopic) === row.topic }
+    this.#copies.set(keyOf(row), copy)
+    return copy
+  }
+
+  async #noteFilled({ originalTopic: topic }: SinkRecord, table: string | null): Promise<void> {
+    if (this.#filled.get(topic) !== table) await this.#parts.context.notes?.store(noteOf(topic), { table })
+    if (table === null) this.#filled.delete(topic)
+    else this.#filled.set(topic, table)
+    this.#counts.clear()
+  }
+
+  async #describe(row: SinkRecord, { renames, types }: TableLayout, source: Change['source']): Promise<WantedTable> {
+    const { settings, database, planner } = this.#parts
+    const fields = fieldsOf(row, settings)
+    const { acceptTypes } = targetDdl[database.dialect.name]
+    const accepted = types && (await acceptTypes?.([...types.values()], source?.connector, await database.connection()))
+    const typeOf = ({ name, isKey }: RecordField) => {
+      const type = types?.get(name) ?? ''
+      if (!accepted?.includes(type)) return undefined
+      if (database.dialect.name !== 'MySQL') return type
+      // MySQL indexes only a prefix of a long value, and older servers make a TIMESTAMP required and automatic.
+      return !isKey ? `${type} NULL` : /^\w*(text|blob|timestamp)/.test(type) ? undefined : type
+    }
+    return {
+      renames: new Map(
+        Array.from(renames ?? [], ([name, former]) => [database.storedName(name), database.storedName(former)]),
+      ),
+      create: (table, columns) =>
+        planner.createTable(
+          table,
+          fields.filter(({ isKey }) => isKey || columns === 'all'),
+          typeOf,
+        ),
+      defaultOf: (column, type) => {
+        const field = fields.find(({ name }) => database.storedName(name) === column.name)!
+        return planner.defaultClause(field, { type, column }, field.read(row))
+      },
+    }
+  }
+}

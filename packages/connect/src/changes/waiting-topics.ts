@@ -1,0 +1,62 @@
+import type { PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
+import type { SinkRecord } from '../record.ts'
+import { positionOf } from './held-offsets.ts'
+import { stopNoteOf } from './stopped-topics.ts'
+import type { TableBlockedError } from './table-mismatch.ts'
+
+const RETRY_MS = 3000
+
+/** The topics whose next record has to change a table that a reader holds on to. Their records stay in Kafka meanwhile. */
+export class WaitingTopics {
+  readonly #context: SinkContext
+  readonly #paused = new Map<string, { readonly position: PartitionOffset; readonly retryAtMs: number }>()
+
+  constructor(context: SinkContext) {
+    this.#context = context
+  }
+
+  covers({ originalTopic }: SinkRecord): boolean {
+    return this.#paused.has(originalTopic)
+  }
+
+  async wait(record: SinkRecord, { message, isBrief }: TableBlockedError): Promise<void> {
+    const context = this.#context
+    const position = positionOf(record)
+    const { topic, offset } = position
+    context.pause([position])
+    context.seek([position])
+    this.#paused.set(topic, { position, retryAtMs: context.platform.clock.monotonicMs() + RETRY_MS })
+    if (isBrief) return context.logger.info({ topic, reason: message }, 'a table waits for the queries that use it')
+    const note = await context.notes?.read(stopNoteOf(topic))
+    if (note?.waits_at === offset) return
+    context.reportGap?.({
+      code: 'TABLE_STOPPED',
+      subject: topic,
+      at: offset,
+      detail: `the table of ${topic} waits, because an object in the target prevents a migration: ${message}`,
+      remedy: 'Drop or change that object. The table then continues by itself',
+    })
+    await context.notes?.store(stopNoteOf(topic), { offset: null, ...note, waits_at: offset })
+  }
+
+  /** Withdraws the report of a wait, which an earlier task may have made. */
+  async finish({ originalTopic: topic }: SinkRecord): Promise<void> {
+    const { waits_at, ...note } = (await this.#context.notes?.read(stopNoteOf(topic))) ?? {}
+    if (waits_at === undefined) return
+    await this.#context.closeGaps?.({ subjects: [topic], code: 'TABLE_STOPPED' })
+    await this.#context.notes?.store(stopNoteOf(topic), note)
+  }
+
+  /** Call it only after a batch, whose later records would otherwise overtake the one that waits. */
+  retryDue(): void {
+    for (const [topic, { position, retryAtMs }] of this.#paused) {
+      if (this.#context.platform.clock.monotonicMs() < retryAtMs) continue
+      this.#paused.delete(topic)
+      this.#context.resume([position])
+    }
+  }
+
+  release(partitions: readonly TopicPartition[]): void {
+    for (const { topic } of partitions) this.#paused.delete(topic)
+  }
+}
