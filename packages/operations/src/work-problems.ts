@@ -9,6 +9,7 @@ import { KafkaError } from '@ottla/protocol'
 import { findOffsets, listAtCoordinators, namePartitions, type OnGap, orGap } from './gaps.ts'
 import { listLinks, type OpenGap } from './open-gaps.ts'
 import { partitionName } from './partition-order.ts'
+import { describeSyncTables } from './sync-tables.ts'
 
 export interface WorkProblem {
   /** `paused` is a stop that a user has asked for. `unknown` is a check that could not be made. */
@@ -22,6 +23,7 @@ export interface WorkProblem {
 }
 
 const GROUPS_AT_ONCE = 100
+const LATE_MS = 5 * 60_000
 const GAP_OWNERS = { connect: 'connector', tables: 'table', sql: 'query', links: 'link' } as const
 
 function toProblems(kind: WorkProblem['kind'], name: string, status: WorkStatus): WorkProblem[] {
@@ -87,34 +89,22 @@ export function syncHealth(
   return worstStatus(statuses)
 }
 
-/** Returns the reason for each table of a sync that its source or its sink has stopped, whether or not its gap is open. */
-export async function findStoppedTables(connect: ConnectApi, sync: string): Promise<Map<string, string>> {
-  const [{ offsets }, stops] = await Promise.all([
-    connect.offsets<{ table?: string }, { state?: string; topic?: string; reason?: string }>(`sync-${sync}-source`),
-    connect.stoppedTables(`sync-${sync}-sink`),
-  ])
-  const reasons = new Map<string, string>()
-  for (const { partition, offset } of offsets) {
-    // A table that waits for a read is being repaired.
-    if (partition.table === undefined || offset === null || offset.state === 'waiting') continue
-    const reason =
-      offset.state === 'stopped' ? offset.reason : stops.find(({ subject }) => subject === offset.topic)?.message
-    if (reason !== undefined) reasons.set(partition.table, reason)
-  }
-  return reasons
+async function findTableProblems(connect: ConnectApi, client: Client, sync: string): Promise<WorkProblem[]> {
+  const { tables } = await describeSyncTables(connect, client, sync)
+  // The newest time is the source's own, and stands still during an outage, which is reported by itself.
+  const newestMs = tables.reduce((newest, { completeMs }) => Math.max(newest, completeMs ?? 0), 0)
+  return tables.flatMap(({ table, state, reason = 'its copy is behind the others', completeMs }) => {
+    const detail = `its table ${table}: ${reason}`
+    const remedy = `Fix the cause, and run: ottla sync repair ${sync} ${toArgument(table, 'TABLE')}`
+    if (state === 'stopped') return toProblems('sync', sync, { state, reason: detail, remedy })
+    const isLate = state !== 'polled' && completeMs !== null && newestMs - completeMs > LATE_MS
+    return state === 'blocked' || isLate
+      ? toProblems('sync', sync, { state: 'waiting', reason: detail, sinceMs: completeMs })
+      : []
+  })
 }
 
-async function findTableProblems(connect: ConnectApi, sync: string): Promise<WorkProblem[]> {
-  return [...(await findStoppedTables(connect, sync))].flatMap(([table, reason]) =>
-    toProblems('sync', sync, {
-      state: 'stopped',
-      reason: `its table ${table}: ${reason}`,
-      remedy: `Fix the cause, and run: ottla sync repair ${sync} ${toArgument(table, 'TABLE')}`,
-    }),
-  )
-}
-
-export async function findConnectorProblems(connect: ConnectApi): Promise<WorkProblem[]> {
+export async function findConnectorProblems(connect: ConnectApi, client: Client): Promise<WorkProblem[]> {
   const listed = await connect.list(['status'], 'health')
   const syncs = new Map<string, Record<string, ConnectorStatus>>()
   const problems = Object.entries(listed).flatMap(([name, { status }]) => {
@@ -136,7 +126,7 @@ export async function findConnectorProblems(connect: ConnectApi): Promise<WorkPr
     [...syncs]
       .filter(([, { source, sink }]) => source?.connector.health !== undefined && sink !== undefined)
       .map(([name]) =>
-        findTableProblems(connect, name).catch((error: unknown) => [
+        findTableProblems(connect, client, name).catch((error: unknown) => [
           { ...unknownProblem(name, error), kind: 'sync' as const },
         ]),
       ),

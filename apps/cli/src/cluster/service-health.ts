@@ -57,7 +57,7 @@ export async function checkServices(
     const listing = restGapSource(service, request).list()
     gaps.push(ask(service, service === 'connect' ? listing.catch(withoutGapRoute) : listing, access.isDefault))
     if (service === 'connect')
-      problems.push(ask(service, findConnectorProblems(new ConnectApi(request)), access.isDefault))
+      problems.push(ask(service, findConnectorProblems(new ConnectApi(request), client), access.isDefault))
     if (service === 'sql') problems.push(ask(service, findQueryProblems(request), access.isDefault))
   }
   const found = (await Promise.all(problems)).flat()

@@ -45,7 +45,10 @@ export function syncCommand(): Command {
     )
     .addOption(new Option('--include <tables>', 'copy only these tables, such as orders,sales.*').conflicts('exclude'))
     .option('--exclude <tables>', 'copy all tables but these')
-    .option('--replace', 'accept a target that has tables; one with the name of a source table is dropped')
+    .option(
+      '--replace',
+      'accept a target that has tables; one with the name of a source table loses its rows and columns',
+    )
     .option('--print', "show the connectors' settings, without their secrets, and create nothing")
     .option('--tables-url <url>', 'the URL of the table server; defaults to the one that ottla tables uses')
     .option(
@@ -60,7 +63,11 @@ export function syncCommand(): Command {
   add('list', 'List the syncs.', '').action(async (options) =>
     (await import('../sync/sync-status.ts')).listSyncs(options).catch(explainFailure),
   )
-  add('status', 'Show the snapshot, lag and gaps of each table. Exits with 1 if something has stopped.', 'shop')
+  add(
+    'status',
+    'Show the state of each table, and up to when its copy is complete. Exits with 1 if something has stopped.',
+    'shop',
+  )
     .argument('<name>', 'the sync')
     .action(async (name, options) =>
       (await import('../sync/sync-status.ts')).showStatus(name, options).catch(explainFailure),
@@ -74,7 +81,27 @@ export function syncCommand(): Command {
     .action(async (name, tables, options) =>
       (await import('../sync/verify-sync.ts')).verifySync(name, tables, options).catch(explainFailure),
     )
-  add('repair', 'Read one table again, and replace its copy.', 'shop orders')
+  add(
+    'update',
+    'Change a login, without a new copy.',
+    'shop --from postgresql://app:NEW_PASSWORD@db/shop',
+    'shop --upgrade',
+  )
+    .argument('<name>', 'the sync')
+    .addOption(
+      new Option('--from <url>', "the source's URL, with a new user, password or TLS parameters").env(
+        'OTTLA_SYNC_FROM',
+      ),
+    )
+    .addOption(new Option('--to <url>', 'the same for the target').env('OTTLA_SYNC_TO'))
+    .option(
+      '--upgrade',
+      'let a sync of release 0.5 alter columns in place and restore lost tables; upgrade all workers first',
+    )
+    .action(async (name, options) =>
+      (await import('../sync/change-sync.ts')).updateSync(name, options).catch(explainFailure),
+    )
+  add('repair', 'Read one table again, and merge it into its copy.', 'shop orders')
     .argument('<name>', 'the sync')
     .argument('<table>', 'the table')
     .action(async (name, table, options) =>

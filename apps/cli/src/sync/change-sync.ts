@@ -1,12 +1,13 @@
-/** Repairs and deletes syncs. */
+/** Updates, repairs and deletes syncs. */
+import { isDeepStrictEqual } from 'node:util'
 import { succeeded } from '@ottla/client'
-import { addressOfSource, kindOf, namesOf, withConnection } from '@ottla/connect-databases/sync'
+import { addressOfSource, kindOf, namesOf, planUpdate, withConnection } from '@ottla/connect-databases/sync'
 import { messageOf } from '@ottla/platform'
 import { withClient } from '../connection/cluster-access.ts'
-import { InputError } from '../errors/user-errors.ts'
+import { InputError, UsageError } from '../errors/user-errors.ts'
 import { printData, printOutcome } from '../output/format.ts'
 import { type ConfirmOptions, isConfirmed } from '../prompts/confirm.ts'
-import { readAddress } from './create-sync.ts'
+import { readAddress, reportUnused } from './create-sync.ts'
 import { listTopics, SyncConnectors, type SyncOptions } from './sync-connectors.ts'
 
 /** Returns the one table that a full or unqualified name means. */
@@ -17,6 +18,40 @@ export function findTable(given: string, labels: readonly string[]): string {
   if (matches.length === 1) return matches[0]!
   throw new InputError(
     matches.length === 0 ? `the sync has no table ${given}` : `${given} can mean ${matches.join(' or ')}`,
+  )
+}
+
+interface UpdateOptions extends SyncOptions {
+  readonly from?: string
+  readonly to?: string
+  readonly upgrade?: boolean
+}
+
+export async function updateSync(name: string, options: UpdateOptions): Promise<void> {
+  const { from, to, upgrade = false } = options
+  if (from === undefined && to === undefined && !upgrade) throw new UsageError('give --from, --to or --upgrade')
+  const connectors = new SyncConnectors(options)
+  const sync = await connectors.findWhole(name)
+  const plan = await planUpdate({
+    name,
+    from: from === undefined ? undefined : readAddress('--from', from),
+    to:
+      to === undefined || (to === 'tables' && !('connection.url' in sync.sink.info.config))
+        ? undefined
+        : readAddress('--to', to),
+    upgrades: upgrade,
+    source: sync.source.info.config,
+    sink: sync.sink.info.config,
+  })
+  reportUnused(plan)
+  const changed = (['sink', 'source'] as const).filter(
+    (role) => !isDeepStrictEqual(plan[role], { ...sync[role].info.config }),
+  )
+  for (const role of changed) await connectors.api.configure(sync[role].info.name, plan[role])
+  printOutcome(
+    `the sync ${name} ${changed.length > 0 ? 'continues with its new' : 'already has these'} settings`,
+    { name, changed },
+    options.output,
   )
 }
 

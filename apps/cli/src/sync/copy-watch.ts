@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import type { Client } from '@ottla/client'
+import { readApplied } from '@ottla/operations/internal/sync-tables'
 import { findFailure, POLL_MS, readEnds, type SyncConnectors } from './sync-connectors.ts'
 
 /** The time in which a source connector that has no lag writes a change to its topic. */
@@ -17,8 +18,8 @@ interface Watched {
 interface CaughtUp {
   /** Why the copy has not caught up. */
   readonly problem?: string | undefined
-  /** When the source connector last began to read the whole table. */
-  readonly readMs?: number | undefined
+  /** Differs after the source connector has read or altered the table. */
+  readonly version?: string | undefined
 }
 
 /** Follows how far the copies of a sync's tables are. */
@@ -36,20 +37,23 @@ export class CopyWatch {
     let end: number | undefined
     for (await delay(afterMs); ; await delay(POLL_MS)) {
       const { source, sink } = await connectors.findWhole(name)
-      const { state, topic = '', reason, stale, read_ms: readMs } = (await connectors.readTables(name)).get(table) ?? {}
+      const { state, topic = '', reason, stale, read_ms, mark } = (await connectors.readTables(name)).get(table) ?? {}
+      const version = `${read_ms} ${mark}`
       const stop = (await connectors.listGaps(name)).find(
-        ({ code, subject }) => code === 'TABLE_STOPPED' && subject === topic,
+        ({ code, subject }) =>
+          ['TABLE_STOPPED', 'TABLE_BLOCKED', 'COPY_INCOMPLETE'].includes(code) && subject === topic,
       )
       const failure =
         findFailure(source) ?? findFailure(sink) ?? (state === 'stopped' ? `it is stopped: ${reason}` : undefined)
-      if (failure !== undefined) return { problem: failure, readMs }
+      if (failure !== undefined) return { problem: failure, version }
+      if (stop?.code === 'TABLE_BLOCKED') return { problem: stop.message, version }
       const waitedMs = performance.now() - startMs
       if ((state !== 'streaming' && state !== 'polled') || stale) end = undefined
       else if ((source.status?.connector.lag_ms ?? 0) <= Math.max(waitedMs, NOTICE_MS))
         end ??= (await readEnds(client, name)).get(topic) ?? 0
-      if (end !== undefined && ((await connectors.readApplied(name)).get(topic) ?? 0) >= end)
-        return { problem: stop?.message, readMs }
-      if (waitedMs > timeoutMs) return { problem: stop?.message ?? 'the copy has not caught up within --wait', readMs }
+      if (end !== undefined && ((await readApplied(connectors.api, name)).get(topic) ?? 0) >= end)
+        return { problem: stop?.message, version }
+      if (waitedMs > timeoutMs) return { problem: stop?.message ?? 'the copy has not caught up within --wait', version }
     }
   }
 }

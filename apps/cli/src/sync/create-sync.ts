@@ -39,25 +39,23 @@ export async function createSync(name: string, options: CreateOptions): Promise<
   const names = namesOf(name)
   const { include, exclude } = options
   const from = readAddress('--from', options.from)
-  const lists = {
-    ...(include && { 'table.include.list': qualify(include) }),
-    ...(exclude && { 'table.exclude.list': qualify(exclude) }),
-  }
   const connectors = new SyncConnectors(options)
   if (!options.print && (await connectors.list()).some((sync) => sync.name === name))
-    throw new InputError(`the sync ${name} exists; ottla sync status ${name} shows it`)
+    throw new InputError(
+      `the sync ${name} exists; ottla sync status ${name} shows it, and ottla sync update ${name} changes its logins`,
+    )
   const plan = await planSync({
     name,
     from,
     to: options.to === 'tables' ? await describeCatalog(names.namespace, options) : readAddress('--to', options.to),
+    include,
+    exclude,
     replaces: options.replace === true,
     kafka: readKafkaSettings(options),
-    overrides: { source: { ...lists, ...options.setSource }, sink: options.setSink ?? {} },
+    overrides: { source: options.setSource ?? {}, sink: options.setSink ?? {} },
   })
   if (include && plan.tables.length === 0) throw new InputError('--include matches no table that the user can see')
-  for (const [side, unused] of Object.entries(plan.unused))
-    if (unused.length > 0)
-      printNotice(`These parameters of the ${side}'s address have no effect: ${printable(unused.join(', '))}.`)
+  reportUnused(plan)
   const obstacles = describeObstacles(plan)
   const pair = [
     [names.sink, plan.sink],
@@ -99,6 +97,12 @@ export async function createSync(name: string, options: CreateOptions): Promise<
   )
 }
 
+export function reportUnused(plan: Pick<SyncPlan, 'unused'>): void {
+  for (const [side, unused] of Object.entries(plan.unused))
+    if (unused.length > 0)
+      printNotice(`These parameters of the ${side}'s address have no effect: ${printable(unused.join(', '))}.`)
+}
+
 /** The sync cannot prevent this: only a superuser can react to DDL, and a full identity has costs for the source. */
 function describeKeyRisk(publication: string): string {
   return `If a migration drops a table's primary key, PostgreSQL rejects its updates and deletes until the sync has noticed. To prevent that, first run
@@ -115,16 +119,6 @@ export function readAddress(flag: string, text: string): DatabaseAddress {
       `${flag}: ${messageOf(cause).replace('connection.url is not a valid JDBC URL', 'the address is not valid')}`,
     )
   }
-}
-
-/** Converts names such as `orders` and `sales.*` to the connector's regular expressions. */
-function qualify(list: string): string {
-  const toPattern = (name: string) =>
-    (name.includes('.') ? name : `*.${name}`).replace(/[\\^$.+?()[\]{}|]/g, '\\$&').replaceAll('*', '.*')
-  return list
-    .split(',')
-    .map((name) => toPattern(name.trim()))
-    .join(',')
 }
 
 async function describeCatalog(namespace: string, { tablesUrl, url: _, ...options }: CreateOptions) {

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import type { Client } from '@ottla/client'
 import type { Properties } from '@ottla/connect'
 import { namesOf } from '@ottla/connect-databases/sync'
+import type { TableOffset } from '@ottla/operations/internal/sync-tables'
 import { parseSyncName } from '@ottla/operations/internal/work-problems'
 import type { GapListing } from '@ottla/platform/gaps'
 import type { ConnectApi, ConnectorStatus } from '@ottla/platform/internal/connect-api'
@@ -25,17 +26,6 @@ export interface Connector {
 
 /** A sync whose creation or deletion was interrupted has only one connector. */
 export type Sync = { readonly name: string } & Partial<Record<'source' | 'sink', Connector>>
-
-/** The progress of one table, which the source connector keeps as an offset. */
-export interface TableOffset {
-  readonly state: 'waiting' | 'reading' | 'streaming' | 'polled' | 'stopped'
-  readonly topic?: string
-  readonly rows?: number
-  readonly rows_estimate?: number
-  readonly reason?: string
-  readonly stale?: boolean
-  readonly read_ms?: number
-}
 
 const WORKER = {
   name: 'a Connect worker',
@@ -79,12 +69,6 @@ export class SyncConnectors {
   async readTables(name: string): Promise<Map<string, TableOffset>> {
     const { offsets } = await this.api.offsets<{ table?: string }, TableOffset>(namesOf(name).source)
     return new Map(offsets.flatMap(({ partition: { table }, offset }) => (table && offset ? [[table, offset]] : [])))
-  }
-
-  /** Returns the offset up to which the sink has applied each topic. */
-  async readApplied(name: string): Promise<Map<string, number>> {
-    const { offsets } = await this.api.offsets<{ kafka_topic: string }, { kafka_offset: number }>(namesOf(name).sink)
-    return new Map(offsets.map(({ partition, offset }) => [partition.kafka_topic, offset?.kafka_offset ?? 0]))
   }
 
   async listGaps(name: string): Promise<(GapListing & { readonly connector: string })[]> {

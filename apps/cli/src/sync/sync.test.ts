@@ -42,6 +42,7 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     ]
     const rejected = await site.sync(...create)
     expect([rejected.code, await succeed('list', '-o', 'json')]).toEqual([1, '[]\n'])
+    expect(rejected.err).toContain('--exclude public.orders,public.visits')
     await postgres.sql('shop', statementsOf(rejected.err, 'source'))
     await mariadb.sql('mysql', statementsOf(rejected.err, 'target').split('\n')[0]!)
     const printed = await succeed(...create, '--print')
@@ -94,7 +95,17 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     await succeed('repair', 'shop', 'orders')
     await succeed('verify', 'shop', 'orders')
     const status = await succeed('status', 'shop')
-    expect(status).toMatch(/public\.orders +streaming +500 rows +0 +0\npublic\.visits +polled +3 rows/)
+    expect(status).toMatch(
+      /public\.orders +streaming +500 rows +0 +0.*\npublic\.visits +polled +3 rows.*20\S+Z\npublic\.sessions +not copied/,
+    )
+    expect(status).toContain('public.sessions: it is excluded')
+
+    await postgres.sql('shop', "ALTER ROLE copier PASSWORD 'new-w0rd'")
+    const update = (database: string, password: string) =>
+      site.sync('update', 'shop', '--from', urlOf(postgres, database, `copier:${password}`))
+    expect((await update('shop', 'wrong')).err).toContain('password authentication failed')
+    expect((await update('postgres', 'new-w0rd')).err).toContain('needs a new sync')
+    expect((await update('shop', 'new-w0rd')).code).toBe(0)
 
     expect((await site.sync('delete', 'shop')).err).toContain('the replication slot ottla_shop')
     await succeed('delete', 'shop', '--yes')
@@ -143,6 +154,7 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     await expectProblems('stopped', 'stopped')
     expect((await site.sync('status', 'crm')).out).toMatch(/deals +stopped.*\n.*leads +stopped/)
 
+    await postgres.sql('crm_copy', 'ALTER TABLE leads DROP CONSTRAINT leads_id_check')
     await postgres.sql('crm', 'UPDATE deals SET total = 0')
     await followRemedies('stopped')
     await expectProblems()

@@ -84,9 +84,12 @@ export async function verifySync(name: string, given: readonly string[], options
   const badCount = outcomes.filter(isBad).length
   if (badCount > 0) process.exitCode = exitCode.failed
   if (options.output !== 'table') return printData(outcomes, options.output)
+  const partCount = outcomes.filter(({ skippedColumns }) => skippedColumns?.length).length
   process.stdout.write(
     badCount === 0
-      ? `all ${outcomes.length} tables are equal\n`
+      ? partCount === 0
+        ? `all ${outcomes.length} tables are equal\n`
+        : `no difference was found, but ${partCount} of ${outcomes.length} tables have columns that were not compared\n`
       : `${badCount} of ${outcomes.length} tables differ; ottla sync repair ${name} TABLE copies one again\n`,
   )
 }
@@ -95,7 +98,7 @@ function isBad({ differences }: Outcome): boolean {
   return differences?.length !== 0
 }
 
-/** Compares a second time if the connector has replaced the copy meanwhile, as it does after a migration. */
+/** Compares a second time if the connector has changed the copy's columns or read it again meanwhile, as it does after a migration. */
 async function verifyOne(table: SourceTable, verifying: Verifying): Promise<Outcome> {
   const { watch } = verifying
   const label = labelOf(table)
@@ -103,7 +106,7 @@ async function verifyOne(table: SourceTable, verifying: Verifying): Promise<Outc
   const outcome = await compare(table, verifying, first.problem)
   if (!isBad(outcome) || first.problem !== undefined) return outcome
   const second = await watch.catchUp(label, CHECK_MS)
-  return second.readMs === first.readMs ? outcome : compare(table, verifying, second.problem)
+  return second.version === first.version ? outcome : compare(table, verifying, second.problem)
 }
 
 async function compare(
@@ -161,7 +164,8 @@ function printOutcome({
   changingCount,
   skippedColumns = [],
 }: Outcome): void {
-  const count = differences.length === 0 ? 'equal' : `${isPartial ? 'at least ' : ''}${differences.length} differ`
+  const agreement = skippedColumns.length === 0 ? 'equal' : 'compared only in part'
+  const count = differences.length === 0 ? agreement : `${isPartial ? 'at least ' : ''}${differences.length} differ`
   const lines = [
     rowCount === undefined ? `${table}: not compared` : `${table}: ${rowCount} rows, ${count}`,
     ...differences

@@ -24,25 +24,34 @@ export function parseAddress(
   const file = /^sqlite:(?:\/\/)?(.+)/is.exec(bare)?.[1]
   if (file !== undefined) return toAddress(`jdbc:sqlite:file:${encodeURI(resolve(file)).replace(/\?/g, '%3F')}`)
   const [, scheme, rest = ''] = /^(postgres(?:ql)?|mysql2?|mariadb):\/\/(.*)$/is.exec(bare) ?? []
-  // A password may have an unescaped @, / or #, which URL would take for its end. An @ in a parameter ends no login.
-  const [, login = '', place, query = ''] =
-    /^(?:([^/]*)@)?((?:\[[^\]]*\]|[^@/?:]*)(?::\d+)?\/[^?@]+)(?:\?([\w-]+=.*))?$/s.exec(rest) ??
-    /^(?:(.*)@)?([^@/?]*\/[^?]+)(?:\?(.*))?$/s.exec(rest) ??
-    []
-  if (scheme === undefined || place === undefined) throw new ConfigError(`the address is not of the form ${FORMS}`)
-  const start = `jdbc:${scheme
+  const url = scheme === undefined ? undefined : parseUrl(rest)
+  if (url === undefined) throw new ConfigError(`the address is not of the form ${FORMS}`)
+  const kind = scheme!
     .toLowerCase()
     .replace(/^postgres$/, 'postgresql')
-    .replace('2', '')}://${place}`
-  const { dialect, parameters: given } = parseJdbcUrl(`${start}?${query}`)
-  const [name, ...secret] = login.split(':').map(decodeLeniently)
-  const user = name || given.get('user')
+    .replace('2', '')
+  const start = `jdbc:${kind}://${url.host}${url.pathname}`
+  // For psql, unlike JDBC, a plus sign is not a space.
+  const isPsql = kind === 'postgresql' && bare === text.trim()
+  const { dialect, parameters: given } = parseJdbcUrl(start + (isPsql ? url.search.replaceAll('+', '%2B') : url.search))
+  const user = given.get('user') || decodeLeniently(url.username)
   if (!user) throw new ConfigError(`the address names no user; write it as ${scheme}://USER@HOST/DATABASE`)
-  const password = secret.join(':') || given.get('password') || variables[PASSWORD_VARIABLES[dialect.name]]
+  const password = given.get('password') || decodeLeniently(url.password) || variables[PASSWORD_VARIABLES[dialect.name]]
   const others = new URLSearchParams(
     [...translateParameters(dialect, given)].filter(([one]) => one !== 'user' && one !== 'password'),
   )
   return toAddress(others.size === 0 ? start : `${start}?${others}`, user, password)
+}
+
+/** People paste passwords with an unescaped / or ?, so the login ends at the last @ if the address makes no sense otherwise. */
+function parseUrl(rest: string): URL | undefined {
+  const [strict, lenient] = [/^[^/]*@/, /^.*@/s]
+    .map((login) => rest.replace(login, (text) => text.replace(/[/?]/g, encodeURIComponent)))
+    .map((text) => `database://${text.replaceAll('#', '%23').replace(/^([^/]*@)\//, '$1localhost/')}`)
+    .map((text) => (URL.canParse(text) ? new URL(text) : undefined))
+    .map((url) => (url !== undefined && url.pathname.length > 1 ? url : undefined))
+  const isPlain = strict !== undefined && !strict.pathname.includes('@') && /^($|\?[\w-]+=)/.test(strict.search)
+  return isPlain ? strict : (lenient ?? strict)
 }
 
 function decodeLeniently(text: string): string {

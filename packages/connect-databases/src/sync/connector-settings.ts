@@ -3,7 +3,7 @@ import { ConfigError, type Properties } from '@ottla/connect'
 import { type DatabaseAddress, parseAddress } from './address.ts'
 import { mysqlKind } from './mysql-kind.ts'
 import { postgresKind } from './postgres-kind.ts'
-import type { ServerKind, SourceTable } from './server-kind.ts'
+import { escapePattern, type ServerKind, type SourceTable } from './server-kind.ts'
 
 const RECORD_BYTES_MAX = 64 * 1024 * 1024
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter'
@@ -131,6 +131,34 @@ export function labelOf({ schema, name }: SourceTable): string {
 export function copyNameOf({ schema, name }: SourceTable, source: DatabaseAddress, isIceberg: boolean): string {
   const full = schema === defaultSchemaOf(source) ? name : `${schema}_${name}`
   return full.replace(isIceberg ? /\W/g : /[."`]/g, '_')
+}
+
+/**
+ * Converts names such as `orders` and `sales.*` to the connector's lists. A name without a schema excludes a table in every
+ * schema. It includes one in another schema only if the default schema has none.
+ */
+export function listSettings(
+  { include, exclude }: Partial<Record<'include' | 'exclude', string | undefined>>,
+  tables: readonly SourceTable[],
+  source: DatabaseAddress,
+): Properties {
+  const toPattern = (name: string) => name.split('*').map(escapePattern).join('.*')
+  const convert = (list: string, qualify: (name: string) => string) =>
+    list
+      .split(',')
+      .map((name) => name.trim())
+      .map((name) => toPattern(name.includes('.') ? name : qualify(name)))
+      .join(',')
+  const preferDefault = (name: string) => {
+    const usual = `${defaultSchemaOf(source)}.${name}`
+    return name !== '*' && selectTables(tables, { 'table.include.list': toPattern(usual) }).length > 0
+      ? usual
+      : `*.${name}`
+  }
+  return {
+    ...(include && { 'table.include.list': convert(include, preferDefault) }),
+    ...(exclude && { 'table.exclude.list': convert(exclude, (name) => `*.${name}`) }),
+  }
 }
 
 /** Returns the tables that the lists of a source connector select. */

@@ -1,8 +1,16 @@
 import { randomInt } from 'node:crypto'
+import { findFilterProblem } from '../cdc/mysql/server/server-state.ts'
 import { mysql } from '../mysql/mysql-dialect.ts'
 import { backQuoted } from '../mysql/mysql-text.ts'
 import { type Connection, queryTexts, quoteTable } from '../sql/database.ts'
-import { escapePattern, formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
+import {
+  escapePattern,
+  findRejection,
+  formatUrl,
+  type Obstacle,
+  placeSettings,
+  type ServerKind,
+} from './server-kind.ts'
 
 const TABLES = `SELECT table_schema, table_name, table_rows FROM information_schema.tables
   WHERE table_schema = DATABASE() AND table_type IN ('BASE TABLE', 'SYSTEM VERSIONED') ORDER BY 2`
@@ -52,6 +60,21 @@ async function checkPrivileges(
   return [{ problem: `${account} lacks privileges on the ${scope}`, statements: [statement] }]
 }
 
+/** A user who may not see the filters lacks a privilege that is reported by itself. */
+async function checkFilters(connection: Connection, database: string): Promise<Obstacle[]> {
+  let status: string[] = []
+  // MySQL 8.4 has only the second of these statements.
+  for (const sql of ['SHOW MASTER STATUS', 'SHOW BINARY LOG STATUS'])
+    if (status.length === 0)
+      await findRejection(async () => {
+        status = (await queryTexts(connection, sql))[0] ?? []
+      })
+  const problem = findFilterProblem(status, database)
+  return problem === undefined
+    ? []
+    : [{ problem, statements: ['-- change that option in my.cnf, and restart the server'] }]
+}
+
 function matchesLike(name: string, pattern: string): boolean {
   const wildcards: Readonly<Record<string, string>> = { '%': '.*', _: '.' }
   const source = pattern.replace(/\\?./g, (part) => wildcards[part] ?? escapePattern(part.at(-1)!))
@@ -78,7 +101,7 @@ export const mysqlKind: ServerKind = {
   identify: async (connection) =>
     String(await queryTexts(connection, 'SELECT @@hostname, @@port, @@datadir, DATABASE()')),
 
-  async checkSource(connection) {
+  async checkSource(connection, _tables, { address }) {
     const variables = new Map(
       (await queryTexts(connection, "SHOW GLOBAL VARIABLES LIKE '%bin%'")) as [string, string][],
     )
@@ -101,6 +124,7 @@ export const mysqlKind: ServerKind = {
     }
     return [
       ...obstacles,
+      ...(await checkFilters(connection, address.database)),
       ...(await checkPrivileges(connection, ['SELECT', 'LOCK TABLES'], 'database')),
       ...(await checkPrivileges(connection, ['REPLICATION SLAVE', 'REPLICATION CLIENT'], 'server')),
     ]

@@ -1,9 +1,11 @@
-/** Inspects both databases, and plans a new sync. It changes nothing. */
+/** Inspects both databases, and plans a new sync. It leaves them as they were. */
 
+import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ConfigError, type Properties } from '@ottla/connect'
 import { usedParameters } from '../jdbc/jdbc-database.ts'
+import type { Connection } from '../sql/database.ts'
 import { queryTexts } from '../sql/database.ts'
 import { SqlError } from '../sql/sql-error.ts'
 import { type DatabaseAddress, withConnection } from './address.ts'
@@ -14,11 +16,12 @@ import {
   jdbcSinkSettings,
   kindOf,
   labelOf,
+  listSettings,
   namesOf,
   selectTables,
   sourceSettings,
 } from './connector-settings.ts'
-import type { Obstacle, SourceTable } from './server-kind.ts'
+import { findRejection, type Obstacle, type ServerKind, type SourceTable } from './server-kind.ts'
 
 export interface SyncRequest {
   readonly name: string
@@ -27,6 +30,9 @@ export interface SyncRequest {
   readonly to: DatabaseAddress | { readonly catalog: Properties; readonly tables: readonly string[] }
   /** Whether the target may have tables already. */
   readonly replaces: boolean
+  /** Names such as `orders,sales.*`. */
+  readonly include?: string | undefined
+  readonly exclude?: string | undefined
   readonly kafka: Properties
   readonly overrides: { readonly source: Properties; readonly sink: Properties }
 }
@@ -43,7 +49,15 @@ export interface SyncPlan {
 /** The codes with which PostgreSQL and MySQL reject a connection to a database that is missing or closed to the user. */
 const NO_DATABASE = ['3D000', 'ER_BAD_DB_ERROR', 'ER_DBACCESS_DENIED_ERROR']
 
-export async function planSync({ name, from, to, replaces, kafka, overrides }: SyncRequest): Promise<SyncPlan> {
+export async function planSync({
+  name,
+  from,
+  to,
+  replaces,
+  kafka,
+  overrides,
+  ...lists
+}: SyncRequest): Promise<SyncPlan> {
   const kind = kindOf(from)
   if (kind === undefined) throw new ConfigError('the source must be PostgreSQL, MySQL or MariaDB')
   const unused = {
@@ -53,9 +67,16 @@ export async function planSync({ name, from, to, replaces, kafka, overrides }: S
   const { slot, topicPrefix } = namesOf(name)
   const isIceberg = 'catalog' in to
   return withConnection(from, async (connection) => {
-    const own = await kind.settingsFor(connection, { address: from, slot, topicPrefix, kafka })
-    const source = { ...own, ...sourceSettings(name, isIceberg), ...overrides.source }
-    const tables = selectTables(await kind.listTables(connection), source)
+    const wanted = { address: from, slot, topicPrefix, kafka }
+    const own = await kind.settingsFor(connection, wanted)
+    const all = await kind.listTables(connection)
+    const source = {
+      ...own,
+      ...sourceSettings(name, isIceberg),
+      ...listSettings(lists, selectTables(all, own), from),
+      ...overrides.source,
+    }
+    const tables = selectTables(all, source)
     const target = isIceberg
       ? { obstacles: [], tables: to.tables }
       : await inspectTarget(to, await kind.identify(connection))
@@ -64,7 +85,7 @@ export async function planSync({ name, from, to, replaces, kafka, overrides }: S
       tables,
       unused,
       obstacles: {
-        source: [...(await kind.checkSource(connection, tables, slot)), ...findCollisions(tables, from, isIceberg)],
+        source: [...(await kind.checkSource(connection, tables, wanted)), ...findCollisions(tables, from, isIceberg)],
         target: [...target.obstacles, ...occupied],
       },
       source,
@@ -100,7 +121,7 @@ async function inspectTarget(
       const tables = (await connection.listTables()).filter(
         (table) => !table.isElsewhere && table.schema === (schema ?? table.schema),
       )
-      return { obstacles: (await kind?.checkTarget(connection)) ?? [], tables: tables.map((table) => table.name) }
+      return { obstacles: kind ? await tryWriting(kind, connection) : [], tables: tables.map((table) => table.name) }
     })
   } catch (error) {
     if (!(error instanceof SqlError && NO_DATABASE.includes(error.code ?? ''))) throw error
@@ -113,6 +134,24 @@ async function inspectTarget(
           `GRANT ALL ON ${database}.* TO ${user};`,
         )
   }
+}
+
+/** Does to a table of its own what the sink does to a copy. The first statement proves that the table can be removed. */
+async function tryWriting(kind: ServerKind, connection: Connection): Promise<Obstacle[]> {
+  const table = `_ottla_trial_${randomBytes(4).toString('hex')}`
+  const drop = `DROP TABLE IF EXISTS ${table}`
+  const uses = [
+    `ALTER TABLE ${table} ADD n int`,
+    `INSERT INTO ${table} VALUES (1, 1)`,
+    `UPDATE ${table} SET n = id`,
+    `DELETE FROM ${table}`,
+  ]
+  const statements = [drop, `CREATE TABLE ${table} (id int PRIMARY KEY)`, ...uses, drop]
+  const error = await findRejection(() => connection.write(statements.map((sql) => ({ sql }))))
+  if (error === undefined) return []
+  await findRejection(() => connection.write([{ sql: drop }]))
+  const lacking = await kind.checkTarget(connection)
+  return lacking.length > 0 ? lacking : [{ problem: `it cannot be written: ${error.message}`, statements: [] }]
 }
 
 /** Any table of the target is at risk, because the source may gain a table of its name. */

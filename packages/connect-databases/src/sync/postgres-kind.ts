@@ -4,6 +4,7 @@ import { tableKeyOf } from '../postgres/key-columns.ts'
 import { postgres } from '../postgres/postgres-dialect.ts'
 import { type Connection, queryTexts, quoteTable } from '../sql/database.ts'
 import { doubleQuoted, singleQuoted } from '../sql/standard-sql.ts'
+import { tryPublishing, tryReplication } from './postgres-trials.ts'
 import { escapePattern, formatUrl, type Obstacle, placeSettings, type ServerKind } from './server-kind.ts'
 
 const TLS_PARAMETERS = ['sslmode', 'sslrootcert', 'sslcert', 'sslkey', 'sslpassword']
@@ -12,16 +13,14 @@ const RELEASE_POLL_MS = 200
 const RESTART = '-- and then restart PostgreSQL'
 
 const TABLES = `SELECT n.nspname, c.relname, greatest(c.reltuples, 0),
-    (SELECT json_agg(a.attname) FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum = ANY (k.numbers)),
-    pg_get_userbyid(c.relowner), pg_has_role(c.relowner, 'USAGE'), has_schema_privilege(n.oid, 'USAGE')
+    (SELECT json_agg(a.attname) FROM pg_attribute a WHERE a.attrelid = c.oid AND a.attnum = ANY (k.numbers))
   FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace
   LEFT JOIN LATERAL ${tableKeyOf('c.oid')} k ON true
-  WHERE c.relkind IN ('r', 'p') AND NOT c.relispartition AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'
+  WHERE c.relkind IN ('r', 'p') AND c.relpersistence = 'p' AND NOT c.relispartition AND n.nspname !~ '^pg_' AND n.nspname <> 'information_schema'
   ORDER BY 1, 2`
 
-const SERVER = `SELECT current_user, current_database(), current_setting('wal_level'), pg_is_in_recovery(),
-    rolsuper OR rolreplication OR EXISTS (SELECT FROM pg_roles r WHERE r.rolname = 'rds_replication' AND pg_has_role(r.oid, 'USAGE')),
-    has_database_privilege(current_database(), 'CREATE'),
+const SERVER = `SELECT current_user, current_setting('wal_level'), pg_is_in_recovery(),
+    rolsuper, to_regrole('rds_replication') IS NOT NULL,
     current_setting('max_replication_slots'), (SELECT count(*) FROM pg_replication_slots),
     current_setting('max_wal_senders'), (SELECT count(*) FROM pg_stat_replication)
   FROM pg_roles WHERE rolname = current_user`
@@ -58,38 +57,33 @@ export const postgresKind: ServerKind = {
     )
   },
 
-  async checkSource(connection, tables, slot) {
-    const [[name = '', database = '', walLevel, isStandby, mayReplicate, mayCreate, ...counts] = []] = await queryTexts(
-      connection,
-      SERVER,
-    )
-    const user = doubleQuoted(name)
+  async checkSource(connection, tables, { address, slot }) {
+    const [[name = '', walLevel, isStandby, isSuperuser, isRds, ...counts] = []] = await queryTexts(connection, SERVER)
     const obstacles: Obstacle[] = []
     const add = (problem: string, ...statements: string[]) => obstacles.push({ problem, statements })
+    const set = (setting: string, value: string | number) => {
+      const parameter = setting === 'wal_level' ? 'rds.logical_replication to 1' : `${setting} to ${value}`
+      if (isRds === 't') return [`-- set ${parameter} in the parameter group, and reboot the instance`]
+      const hosted =
+        isSuperuser === 't' ? [] : ["-- on a hosted service, change that in the service's settings instead"]
+      return [`ALTER SYSTEM SET ${setting} = ${value};`, RESTART, ...hosted]
+    }
     if (isStandby === 't') add('the server is a standby, where no publication can be created; copy from the primary')
-    if (walLevel !== 'logical') add(`wal_level is ${walLevel}`, 'ALTER SYSTEM SET wal_level = logical;', RESTART)
+    if (walLevel !== 'logical') add(`wal_level is ${walLevel}`, ...set('wal_level', 'logical'))
     for (const [index, setting] of ['max_replication_slots', 'max_wal_senders'].entries()) {
       const [limit = 0, used = 0] = counts.slice(2 * index).map(Number)
-      if (used >= limit)
-        add(`${setting} (${limit}) leaves no room`, `ALTER SYSTEM SET ${setting} = ${limit + 4};`, RESTART)
+      if (used >= limit) add(`${setting} (${limit}) leaves no room`, ...set(setting, limit + 4))
     }
-    if (mayReplicate !== 't') add(`${name} may not read the log`, `ALTER ROLE ${user} REPLICATION;`)
-    if (mayCreate !== 't')
-      add(`${name} may not create a publication`, `GRANT CREATE ON DATABASE ${doubleQuoted(database)} TO ${user};`)
-    const wanted = new Set(tables.map((table) => quoteTable(postgres, table)))
-    const rows = (await queryTexts(connection, TABLES)).filter(([schema = '', table = '']) =>
-      wanted.has(quoteTable(postgres, { schema, name: table })),
-    )
-    for (const owner of new Set(rows.filter((row) => row[5] !== 't').map((row) => row[4]!)))
-      add(`only its owner may publish a table, and ${owner} owns some`, `GRANT ${doubleQuoted(owner)} TO ${user};`)
-    for (const schema of new Set(rows.filter((row) => row[5] === 't' && row[6] !== 't').map((row) => row[0]!)))
-      add(`${name} may not use the schema ${schema}`, `GRANT USAGE ON SCHEMA ${doubleQuoted(schema)} TO ${user};`)
     if ((await findSlot(connection, slot)).length > 0)
       add(
         `the replication slot ${slot} exists; choose another name, or drop it if nothing uses it`,
         `${dropSlot(slot)};`,
       )
-    return obstacles
+    return [
+      ...obstacles,
+      ...(await tryReplication(address, name, isRds === 't')),
+      ...(await tryPublishing(address, name, tables)),
+    ]
   },
 
   async checkTarget(connection) {
@@ -106,6 +100,7 @@ export const postgresKind: ServerKind = {
     const path = address.parameters.get('currentschema')
     const schemas = path ? (await queryTexts(connection, 'SELECT unnest(current_schemas(false))')).flat() : []
     if (path && schemas.length === 0) throw new ConfigError(`the source has no schema ${path} that the user may use`)
+    const version = Number(await queryTexts(connection, "SELECT current_setting('server_version_num')"))
     const tls = TLS_PARAMETERS.filter((name) => address.parameters.has(name))
     return {
       'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
@@ -115,6 +110,7 @@ export const postgresKind: ServerKind = {
       ...(path && { 'schema.include.list': schemas.map(escapePattern).join(',') }),
       'plugin.name': 'pgoutput',
       'slot.name': slot,
+      ...(version >= 170_000 && { 'slot.failover': 'true' }),
       'publication.name': slot,
       'publication.autocreate.mode': 'filtered',
       'publish.via.partition.root': 'true',

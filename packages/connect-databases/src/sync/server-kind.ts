@@ -1,5 +1,6 @@
 import type { Properties } from '@ottla/connect'
 import type { Connection, TableName } from '../sql/database.ts'
+import { SqlError } from '../sql/sql-error.ts'
 import type { DatabaseAddress } from './address.ts'
 
 export interface SourceTable extends Required<TableName> {
@@ -23,7 +24,8 @@ export interface ServerKind {
   from(connection: Connection, table: SourceTable): Promise<string>
   /** Returns a string that is the same for any address of one database. */
   identify(connection: Connection): Promise<string>
-  checkSource(connection: Connection, tables: readonly SourceTable[], slot: string): Promise<Obstacle[]>
+  checkSource(connection: Connection, tables: readonly SourceTable[], source: NewSource): Promise<Obstacle[]>
+  /** Returns the permissions that a target lacks. */
   checkTarget(connection: Connection): Promise<Obstacle[]>
   /** Returns the settings of the source connector that depend on the server. */
   settingsFor(connection: Connection, source: NewSource): Promise<Properties>
@@ -56,9 +58,20 @@ export function formatUrl(scheme: string, settings: Properties, database: string
   const host = settings['database.hostname']!.replace(/.*:.*/, '[$&]')
   const all = { ...parameters, user: settings['database.user'], password: settings['database.password'] }
   const query = new URLSearchParams(Object.entries(all).filter((entry): entry is [string, string] => Boolean(entry[1])))
-  return `${scheme}://${host}:${settings['database.port']}/${encodeURIComponent(database)}?${query}`
+  return `jdbc:${scheme}://${host}:${settings['database.port']}/${encodeURIComponent(database)}?${query}`
 }
 
 export function escapePattern(text: string): string {
   return text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
+}
+
+/** Tries an operation, and returns the database's error. */
+export async function findRejection(operation: () => Promise<unknown>): Promise<SqlError | undefined> {
+  try {
+    await operation()
+    return undefined
+  } catch (error) {
+    if (error instanceof SqlError) return error
+    throw error
+  }
 }

@@ -118,7 +118,8 @@ export class CopyCore {
         const pending = isBoundary ? this.#changeTable(record, writer) : this.#admit(record, writer)
         if (pending !== undefined) await pending
       } catch (error) {
-        if (error instanceof TableBlockedError) await this.waiting.wait(record, error)
+        // The wait moves the topic's position to this record, so the earlier ones have to be written.
+        if (error instanceof TableBlockedError) await writer.flush().then(() => this.waiting.wait(record, error))
         else await this.reject(record, writer.classify?.(error, record) ?? { error })
       }
       if (writer.isFull?.()) await writer.flush()
@@ -209,6 +210,7 @@ export class CopyCore {
     // A stopped table may have missed a change of its columns.
     const scope = replacement.scope === 'rows' && this.stopped?.covers(record) ? 'table' : replacement.scope
     return writer.replace(record, { ...change, replacement: { ...replacement, scope } }).then(async () => {
+      if (this.stopped?.has(record.originalTopic)) await this.waiting.finish(record)
       await this.stopped?.resume(record)
     })
   }

@@ -9,6 +9,9 @@ const HEADER = '__ottla.replace'
 const ALTER_HEADER = '__ottla.alter'
 const SCOPES = ['rows', 'table', 'drop'] as const
 
+/** Marks a delete whose key has the columns of a foreign key, so that it stands for all rows with those values. */
+export const CASCADE_HEADER = '__ottla.cascade'
+
 /** The key field that numbers the rows of a table without a key, so that a repeated record does not repeat its row. */
 export const ROW_NUMBER = '_ottla_row'
 

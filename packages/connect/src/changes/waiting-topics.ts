@@ -30,11 +30,10 @@ export class WaitingTopics {
     const note = await context.notes?.read(stopNoteOf(topic))
     if (note?.waits_at === offset) return
     context.reportGap?.({
-      code: 'TABLE_STOPPED',
+      code: 'TABLE_BLOCKED',
       subject: topic,
       at: offset,
       detail: `the table of ${topic} waits, because an object in the target prevents a migration: ${message}`,
-      remedy: 'Drop or change that object. The table then continues by itself',
     })
     await context.notes?.store(stopNoteOf(topic), { offset: null, ...note, waits_at: offset })
   }
@@ -43,7 +42,7 @@ export class WaitingTopics {
   async finish({ originalTopic: topic }: SinkRecord): Promise<void> {
     const { waits_at, ...note } = (await this.#context.notes?.read(stopNoteOf(topic))) ?? {}
     if (waits_at === undefined) return
-    await this.#context.closeGaps?.({ subjects: [topic], code: 'TABLE_STOPPED' })
+    await this.#context.closeGaps?.({ subjects: [topic], code: 'TABLE_BLOCKED' })
     await this.#context.notes?.store(stopNoteOf(topic), note)
   }
 

@@ -52,7 +52,7 @@ export class ConnectorGaps {
   async listStoppedTopics(): Promise<ConnectorGap[]> {
     const connector = this.#connector
     const stops = this.entries
-      .filter(({ code }) => code === 'TABLE_STOPPED' || code === 'COPY_INCOMPLETE')
+      .filter(({ code }) => ['TABLE_STOPPED', 'TABLE_BLOCKED', 'COPY_INCOMPLETE'].includes(code))
       .sort((one, other) => other.lastMs - one.lastMs)
     const notes = await Promise.all(
       stops.map(({ subject }) =>
@@ -60,7 +60,7 @@ export class ConnectorGaps {
       ),
     )
     return stops
-      .filter((_, index) => (notes[index]?.offset ?? notes[index]?.waits_at ?? null) !== null)
+      .filter(({ code }, index) => (notes[index]?.[code === 'TABLE_BLOCKED' ? 'waits_at' : 'offset'] ?? null) !== null)
       .map(({ occurrences: _occurrences, acknowledged: _acknowledged, ...listing }) => ({ connector, ...listing }))
   }
 

@@ -9,6 +9,7 @@ import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 import { state } from '../state.ts'
 import { CreateConnector } from './new-connector.tsx'
+import { SyncTables } from './sync-tables.tsx'
 
 const formatLag = (lagMs: number | null | undefined) => (typeof lagMs === 'number' ? duration(lagMs / 1000) : 'unknown')
 
@@ -159,7 +160,7 @@ export function Connector() {
         />
       </Heading>
       <Loaded reading={reading}>
-        {({ connector, tasks, settings }) => (
+        {({ connector, tasks, settings, sync }) => (
           <>
             <Table rows={tasks} columns={taskColumns} empty="It has no tasks." />
             {[{ ...connector, id: undefined }, ...tasks].map(
@@ -173,6 +174,7 @@ export function Connector() {
                   </Section>
                 ),
             )}
+            {sync && <SyncTables name={sync} />}
             <Section title="Settings">
               <Table rows={settings} columns={settingColumns} empty="" />
             </Section>

@@ -1,5 +1,7 @@
 import { HttpError } from '@ottla/http-server'
 import { expandAllUnits } from '@ottla/operations'
+import { describeSyncTables, listAllTables } from '@ottla/operations/internal/sync-tables'
+import { parseSyncName } from '@ottla/operations/internal/work-problems'
 import { ConnectApi, type ConnectorStatus } from '@ottla/platform/internal/connect-api'
 import { z } from 'zod'
 import { loginHeaders } from '../access/authorization.ts'
@@ -90,9 +92,14 @@ export const connectorReads = {
     return {
       ...status,
       health: healthOf(status),
+      sync: parseSyncName(name)?.name,
       settings: Object.entries(withoutSecrets(config)).map(([setting, value]) => ({ setting, value })),
     }
   }),
+
+  'sync-tables': call({ name: pathName }, async (context, { name }) =>
+    listAllTables(await describeSyncTables(await connectFor(context, 'describe-configs'), context.client, name)),
+  ),
 
   'connector-plugins': call({}, async (context) => {
     const connect = await connectFor(context, 'describe-configs')

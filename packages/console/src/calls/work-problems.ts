@@ -19,7 +19,7 @@ export const workReads = {
   'work-problems': call({}, async (context) => {
     const { client, credentials, sqlUrl, watch } = context
     const checks: Record<string, () => Promise<WorkProblem[]>> = {
-      connect: async () => findConnectorProblems(await connectFor(context, 'describe-configs')),
+      connect: async () => findConnectorProblems(await connectFor(context, 'describe-configs'), client),
       sql: async () =>
         sqlUrl === undefined
           ? []

@@ -153,6 +153,12 @@ const sources = {
     'Have the source read the table again. It does so by itself if its copy.sink.connectors names the sink',
     'stop',
   ),
+  TABLE_BLOCKED: certain(
+    "a view or another object in the target prevents a table's migration, so the sink lets that table wait",
+    "The table's copy is outdated. Its changes stay in the topic.",
+    'Drop or change that object. The table then continues by itself',
+    'stop',
+  ),
   TABLE_STOPPED: certain(
     'a source or a sink has stopped one table, and goes on with the others',
     "The table's copy is outdated or incomplete.",

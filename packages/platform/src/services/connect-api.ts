@@ -122,7 +122,7 @@ export class ConnectApi {
   /** Returns the gaps of the topics that a sink still skips. A worker of 0.5.0 responds with its open gaps instead. */
   async stoppedTables(name: string): Promise<GapListing[]> {
     const { gaps } = await this.send<{ gaps: GapListing[] }>('GET', `${connectorPath(name)}/gaps?stoppedTables=true`)
-    return gaps.filter(({ code }) => code === 'TABLE_STOPPED' || code === 'COPY_INCOMPLETE')
+    return gaps.filter(({ code }) => ['TABLE_STOPPED', 'TABLE_BLOCKED', 'COPY_INCOMPLETE'].includes(code))
   }
 
   async acknowledgeGap(name: string, id: string): Promise<void> {

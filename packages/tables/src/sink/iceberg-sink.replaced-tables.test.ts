@@ -129,3 +129,40 @@ it('keeps the rows of a later source table out of a table with the same name', (
     expect(await scene.ids('shop.line_items')).toEqual([1])
     expect(await scene.herder.gaps()).toMatchObject([{ code: 'TABLE_STOPPED', subject: topics[1] }])
   }))
+
+const numbered = <Event extends { value: string; headers?: { key: string; value: string }[] }>(
+  step: string,
+  event: Event,
+) => ({
+  ...event,
+  headers: [...(event.headers ?? []), { key: '__ottla.read', value: step }],
+})
+
+it('shows the old rows and columns until a read has ended, also across a restart, and never a read with a hole', () =>
+  SinkScene.run(async (scene) => {
+    const settings = { ...SETTINGS, 'tables.on.error': 'stop-table' }
+    const begin = replace('table', { code: 'a', total: 'one' })
+    await scene.start(settings)
+    await send(scene, 'orders', read({ id: 1 }, { total: 1 }))
+    await send(scene, 'orders', numbered('a.0', begin), numbered('a.2.end', read({ code: 'lost' })))
+    expect(await scene.herder.gaps()).toMatchObject([{ code: 'COPY_INCOMPLETE' }])
+    await send(scene, 'orders', numbered('b.0', begin), numbered('b.1', read({ code: 'a' }, { total: 'one' })))
+    expect(await scene.herder.gaps()).toEqual([])
+    await scene.stop()
+    await scene.start(settings)
+    await send(scene, 'orders', numbered('b.2', read({ code: 'b' }, { total: 'two' })))
+    expect(await rowsOf(scene)).toEqual([{ id: 1, total: 1 }])
+    await send(scene, 'orders', numbered('b.3.end', read({ code: 'b' }, { total: 'three' })))
+    expect((await rowsOf(scene)).map(({ code, total }) => `${code} ${total}`).sort()).toEqual(['a one', 'b three'])
+  }))
+
+it('keeps the rows of a table whose columns are added, renamed and dropped', () =>
+  SinkScene.run(async (scene) => {
+    await scene.start(SETTINGS)
+    const event = { op: 'u', source, before: { id: 0, remark: null, paid: null } }
+    await send(scene, 'orders', read({ id: 1 }, { note: 'a', total: 1 }), {
+      value: encode(event, { ...event, before: { id: 1, remark: 'a', paid: true } }),
+      headers: [{ key: '__ottla.alter', value: 'key=id&was.remark=note' }],
+    })
+    expect([await rowsOf(scene), scene.failure]).toEqual([[{ id: 1, remark: 'a', paid: null }], undefined])
+  }))

@@ -4,6 +4,7 @@ import { isCapturedChange, placeholderBytes } from '@ottla/connect/formats'
 import {
   type Alteration,
   advanceRead,
+  CASCADE_HEADER,
   decodeAlteration,
   decodeChange,
   endsRead,
@@ -263,7 +264,8 @@ export class TableWriter {
     const table = this.#table
     if (Object.entries(value ?? {}).some(([name, cell]) => cell !== null && !layout.keyNames.includes(name)))
       throw new DataError('a new column has a default, which needs copy.alter.mode=without_defaults in the source')
-    if (!this.ledger.hasOneSource) throw new DataError('a migration has no order relative to the rows of other partitions and topics')
+    if (!this.ledger.hasOneSource)
+      throw new DataError('a migration has no order relative to the rows of other partitions and topics')
     if (table === undefined || schema === null || !this.config.evolves) return
     const design = (empty: SchemaState) => new RowMapper(empty, [], this.#mappingOptions()).declare(record, schema)
     // A restarted task must not write the earlier records under the new columns.
@@ -306,6 +308,8 @@ export class TableWriter {
     const change = readChange(record, this.#expandsDocuments)
     if (change.kind === 'truncate' && !this.ledger.hasOneSource)
       throw new DataError('a truncate event has no order relative to the rows of other partitions and topics')
+    if (change.kind === 'delete' && record.headers.some(({ key }) => key === CASCADE_HEADER))
+      throw new DataError('a delete by a foreign key needs copy.alter.mode=without_defaults in the source')
     this.#committer.missingDocuments.observe(record, change)
     return change.kind === 'patch' ? undefined : this.#identity.respell(record, change)
   }

@@ -23,6 +23,7 @@ export interface CdcOptions extends CommonOptions {
   readonly debeziumVersion?: string
   /** Whether each JSON record includes its schema. */
   readonly schemas?: true
+  readonly sync?: true
   /** A limit for the heap of each worker. */
   readonly heapMb?: number
 }

@@ -11,18 +11,6 @@ export interface FailingCell {
 /** The cells that the product fails today. A listed cell that passes fails the run, so remove an entry with its cause. */
 export const failingCells: readonly FailingCell[] = [
   {
-    job: 'replica',
-    events: ['new-secret'],
-    symptom: /the sync shop exists/,
-    cause: '`ottla sync` has no command that changes a password.',
-  },
-  {
-    job: 'replica',
-    events: ['new-field', 'new-field-default', 'bad-record'],
-    symptom: /cannot drop table items/,
-    cause: "A migration or a repair drops the table's copy. The dashboard's view prevents that, so the table stops.",
-  },
-  {
     job: 'cluster',
     events: ['restore'],
     symptom: /wrong result: \d+ missing \(o-/,

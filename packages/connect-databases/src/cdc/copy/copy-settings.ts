@@ -10,7 +10,7 @@ export const copySettings = {
       'Whether to read a table again for its copies whenever the log cannot say what has happened to it. Only Ottla has this setting.',
     ),
   'copy.alter.mode': choice(['never', 'without_defaults', 'always'], 'never').describe(
-    "With copy.exact, when to pass on added, renamed and dropped columns without reading the table. Debezium's JDBC sink with schema.evolution=replace supports always, and the Iceberg sink without_defaults. Other consumers, and sinks of release 0.5, need never.",
+    "With copy.exact, when to pass on added, renamed and dropped columns without reading the table. With always, that includes constant defaults and MySQL's cascading deletes. Debezium's JDBC sink with schema.evolution=replace supports always, and the Iceberg sink without_defaults. Other consumers, and sinks of release 0.5, need never.",
   ),
   'copy.column.types': z
     .boolean()

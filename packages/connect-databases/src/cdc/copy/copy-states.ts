@@ -51,12 +51,16 @@ export function isStreamed({ state, is_logged }: CopyState<unknown>): boolean {
   return state === 'streaming' || (state === 'reading' && is_logged === true)
 }
 
+/** The list has to fit into one offset. */
+const SKIPPED_MAX = 2000
+
 export class CopyStates<Mark> {
   readonly #context: SourceContext
   readonly #partition: SourcePosition
   readonly #states = new Map<string, CopyState<Mark>>()
   readonly #changed = new Set<string>()
   #hasNewList = false
+  #skipped: { readonly reasons: string; isStored: boolean } | undefined
   #saving: Promise<unknown> = Promise.resolve()
 
   constructor(context: SourceContext, partition: SourcePosition) {
@@ -101,6 +105,13 @@ export class CopyStates<Mark> {
     return state
   }
 
+  /** Lists the tables that are not copied, for the status. */
+  setSkipped(tables: readonly { readonly id: TableId; readonly reason?: string | null | undefined }[]): void {
+    const listed = tables.slice(0, SKIPPED_MAX).map(({ id, reason }) => [nameOfTable(id), reason ?? 'it is excluded'])
+    const reasons = JSON.stringify(listed)
+    if (reasons !== this.#skipped?.reasons) this.#skipped = { reasons, isStored: false }
+  }
+
   remove(id: TableId): void {
     this.#states.delete(nameOfTable(id))
     this.#changed.add(nameOfTable(id))
@@ -133,6 +144,10 @@ export class CopyStates<Mark> {
     if (this.#hasNewList) {
       const names = JSON.stringify(this.list().map(({ id }) => [id.schema, id.name]))
       places.unshift({ partition: { ...this.#partition, list: 'tables' }, offset: { names } })
+    }
+    if (this.#skipped?.isStored === false) {
+      places.push({ partition: { ...this.#partition, list: 'skipped' }, offset: { reasons: this.#skipped.reasons } })
+      this.#skipped.isStored = true
     }
     this.#changed.clear()
     this.#hasNewList = false

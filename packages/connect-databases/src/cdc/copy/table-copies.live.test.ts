@@ -9,7 +9,14 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { type Connection, queryTexts } from '../../sql/database.ts'
 import { addressOfSink } from '../../sync/address.ts'
 import { CopyScene } from '../../testing/copy-scene.ts'
-import { BINLOG_FLAGS, type DatabaseServer, findMysql, startMariadb, startMysql, startPostgres } from '../../testing/database-server.ts'
+import {
+  BINLOG_FLAGS,
+  type DatabaseServer,
+  findMysql,
+  startMariadb,
+  startMysql,
+  startPostgres,
+} from '../../testing/database-server.ts'
 import { mariadbColumns, postgresColumns } from '../../testing/every-type.ts'
 import { isMissing } from '../../testing/test-database.ts'
 import { mariadbCdc, mysqlCdc } from '../mysql/binlog-cdc.ts'
@@ -24,6 +31,7 @@ const PAIRS = [
   { from: 'PostgreSQL', to: 'PostgreSQL', plugin: postgresCdc, launch: () => startPostgres(), tags: [] },
   { from: 'PostgreSQL', to: 'SQLite', plugin: postgresCdc, launch: () => startPostgres(), tags: ['release'] },
   { from: 'MariaDB', to: 'MariaDB', plugin: mariadbCdc, launch: () => startMariadb(BINLOG_FLAGS), tags: [] },
+  { from: 'MariaDB', to: 'SQLite', plugin: mariadbCdc, launch: () => startMariadb(BINLOG_FLAGS), tags: ['release'] },
   // This server has no GTIDs.
   { from: 'MySQL', to: 'MySQL', plugin: mysqlCdc, launch: () => startMysql(BINLOG_FLAGS), tags: ['release'] },
 ] as const
@@ -43,7 +51,10 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       for (const sql of statements) await connection.write([{ sql }])
     }
     const read = async (connection: Connection, table = 't') => {
-      const names = (await connection.describe({ name: table }))!.map(({ name }) => name).filter((name) => name !== '_ottla_row').sort()
+      const names = (await connection.describe({ name: table }))!
+        .map(({ name }) => name)
+        .filter((name) => name !== '_ottla_row')
+        .sort()
       const rows = await (await connection.openCursor(`SELECT ${names} FROM ${table}`)).read(1e6)
       return [names.join(), ...rows.map((row) => row.map(String).join('|')).sort()]
     }
@@ -53,7 +64,9 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       scene.until(async () => {
         expect(scene.stateOf(table)?.state).toMatch(/streaming|polled/)
         expect(await read(target, table)).toEqual(await read(source, table))
-        expect((await target.listTables()).filter((one) => !one.isElsewhere && one.name.startsWith('_ottla'))).toEqual([])
+        expect((await target.listTables()).filter((one) => !one.isElsewhere && one.name.startsWith('_ottla'))).toEqual(
+          [],
+        )
       })
     const repair = async () => {
       scene.offsets.delete([...scene.offsets.keys()].find((partition) => partition.endsWith('.t"}'))!)
@@ -63,7 +76,7 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       for (const wanted = countRowsRead() + rowCount; countRowsRead() < wanted; ) await scene.step()
     }
     /** Fails unless the reader's index still exists. */
-    const dropIndex = () => run(target, isPostgres ? 'DROP INDEX by_b' : 'DROP INDEX by_b ON t')
+    const dropIndex = () => run(target, isPostgres || to === 'SQLite' ? 'DROP INDEX by_b' : 'DROP INDEX by_b ON t')
 
     beforeAll(async () => {
       folder = mkdtempSync(join(tmpdir(), 'ottla-live-'))
@@ -73,7 +86,10 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       const [shop, copy] = [`shop${++count}`, `copy${count}`]
       for (const name of [shop, copy]) await server.sql(isPostgres ? 'postgres' : 'mysql', `CREATE DATABASE ${name}`)
       const login = { 'connection.username': server.user, 'connection.password': server.password }
-      const settings = { ...login, 'connection.url': to === 'SQLite' ? `jdbc:sqlite:${join(folder, copy)}` : server.url(copy) }
+      const settings = {
+        ...login,
+        'connection.url': to === 'SQLite' ? `jdbc:sqlite:${join(folder, copy)}` : server.url(copy),
+      }
       const connect = (url: string) => {
         const address = addressOfSink({ ...login, 'connection.url': url })
         return address.dialect.connect({ ...address, mayCreate: true })
@@ -84,6 +100,7 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
         ? {
             'database.dbname': shop,
             'slot.name': shop,
+            'publication.name': shop,
             'publication.autocreate.mode': 'filtered',
             'publish.via.partition.root': 'true',
             'interval.handling.mode': 'string',
@@ -121,7 +138,11 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
     }, 300_000)
     afterEach(async () => {
       await scene.stop()
-      if (isPostgres) await queryTexts(source, 'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active')
+      if (isPostgres)
+        await queryTexts(
+          source,
+          'SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE NOT active',
+        )
       await Promise.all([source.close(), target.close()])
     })
     afterAll(async () => {
@@ -130,9 +151,17 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
     })
 
     it('adds, renames and drops columns without a read, also if both tasks repeat their records', async () => {
-      for (const clauses of [['ADD c int', `ADD d varchar(9) NOT NULL DEFAULT 'a, b'`], ['RENAME COLUMN d TO e', 'DROP a']]) {
+      for (const clauses of [
+        ['ADD c int', `ADD d varchar(9) NOT NULL DEFAULT 'a, b'`],
+        ['RENAME COLUMN d TO e', 'DROP a'],
+      ]) {
         for (const [id, clause] of clauses.entries())
-          await run(source, `UPDATE t SET b = b + 1 WHERE id = ${id}`, `ALTER TABLE t ${clause}`, 'UPDATE t SET c = b WHERE id = 9')
+          await run(
+            source,
+            `UPDATE t SET b = b + 1 WHERE id = ${id}`,
+            `ALTER TABLE t ${clause}`,
+            'UPDATE t SET c = b WHERE id = 9',
+          )
         await expectCopy()
         await scene.start()
         await scene.startSink({ repeats: true })
@@ -189,47 +218,62 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       await dropIndex()
     })
 
-    it.each([...Array(SEED_COUNT).keys()])('never hides a row through random writes, migrations and crashes: %i', async (seed) => {
-      const random = new SeededRandom(seed)
-      const pick = <T>(items: readonly T[]) => items[Math.floor(random.float() * items.length)]!
-      // Only odd rows are deleted or moved.
-      const even = [...Array(ROW_COUNT / 2).keys()].map((half) => 2 * half)
-      const columns: string[] = []
-      if (isPostgres) await run(source, `UPDATE t SET a = ${LARGE} WHERE id % 3 = 0`)
-      for (let turn = 1; turn <= 80; turn++) {
-        const newId = pick([-1, 1]) * (100 + turn)
-        const free = ['v', 'w', 'x', 'y', `c${turn}`].filter((name) => !columns.includes(name))
-        const add = () => columns[columns.push(pick(free)) - 1]
-        const write = () => run(source, `UPDATE t SET ${pick(['b', ...columns])} = ${turn} WHERE id % 7 = ${turn % 7}`)
-        await write()
-        await pick<() => unknown>([
-          ...Array(8).fill(write),
-          () => run(source, `INSERT INTO t (id) VALUES (${newId})`, `DELETE FROM t WHERE id = ${pick(even) + 1}`),
-          () => run(source, `UPDATE t SET id = ${newId} WHERE id = ${pick(even) + 1}`),
-          () => run(source, `ALTER TABLE t ADD ${add()} int ${pick(['', `DEFAULT ${turn}`])}`),
-          () => columns[0] && run(source, `ALTER TABLE t RENAME COLUMN ${columns.shift()} TO ${add()}`),
-          () => columns[1] && run(source, `ALTER TABLE t DROP ${columns.shift()}`),
-          () => scene.flush(),
-          () => scene.step({ written: false }).then(() => scene.start()),
-          () => scene.startSink({ repeats: true }),
-          () => (scene.stateOf('t')?.state === 'streaming' ? expectCopy().then(repair) : undefined),
-        ])()
-        if (random.float() < 0.8) await scene.step()
-        expect(await listIds()).toEqual(expect.arrayContaining(even))
-      }
-      await expectCopy()
-      expect(scene.worker.gaps).toEqual([])
-    })
+    it.each([...Array(SEED_COUNT).keys()])(
+      'never hides a row through random writes, migrations and crashes: %i',
+      async (seed) => {
+        const random = new SeededRandom(seed)
+        const pick = <T>(items: readonly T[]) => items[Math.floor(random.float() * items.length)]!
+        // Only odd rows are deleted or moved.
+        const even = [...Array(ROW_COUNT / 2).keys()].map((half) => 2 * half)
+        const columns: string[] = []
+        if (isPostgres) await run(source, `UPDATE t SET a = ${LARGE} WHERE id % 3 = 0`)
+        for (let turn = 1; turn <= 80; turn++) {
+          const newId = pick([-1, 1]) * (100 + turn)
+          const free = ['v', 'w', 'x', 'y', `c${turn}`].filter((name) => !columns.includes(name))
+          const add = () => columns[columns.push(pick(free)) - 1]
+          const write = () =>
+            run(source, `UPDATE t SET ${pick(['b', ...columns])} = ${turn} WHERE id % 7 = ${turn % 7}`)
+          await write()
+          await pick<() => unknown>([
+            ...Array(8).fill(write),
+            () => run(source, `INSERT INTO t (id) VALUES (${newId})`, `DELETE FROM t WHERE id = ${pick(even) + 1}`),
+            () => run(source, `UPDATE t SET id = ${newId} WHERE id = ${pick(even) + 1}`),
+            () => run(source, `ALTER TABLE t ADD ${add()} int ${pick(['', `DEFAULT ${turn}`])}`),
+            () => columns[0] && run(source, `ALTER TABLE t RENAME COLUMN ${columns.shift()} TO ${add()}`),
+            () => columns[1] && run(source, `ALTER TABLE t DROP ${columns.shift()}`),
+            () => scene.flush(),
+            () => scene.step({ written: false }).then(() => scene.start()),
+            () => scene.startSink({ repeats: true }),
+            () => (scene.stateOf('t')?.state === 'streaming' ? expectCopy().then(repair) : undefined),
+          ])()
+          if (random.float() < 0.8) await scene.step()
+          expect(await listIds()).toEqual(expect.arrayContaining(even))
+        }
+        await expectCopy()
+        expect(scene.worker.gaps).toEqual([])
+      },
+    )
 
     if (from === to)
       it('keeps the types of columns, also of those that are added with a default', async () => {
         if (isPostgres) {
-          for (const one of [source, target]) await run(one, 'CREATE EXTENSION citext; CREATE EXTENSION hstore; CREATE EXTENSION ltree')
-          await run(source, `CREATE TYPE mood AS ENUM ('sad', 'so, so'); CREATE TYPE pair AS (a int, b text); CREATE DOMAIN price AS numeric(6, 2)`)
+          for (const one of [source, target])
+            await run(one, 'CREATE EXTENSION citext; CREATE EXTENSION hstore; CREATE EXTENSION ltree')
+          await run(
+            source,
+            `CREATE TYPE mood AS ENUM ('sad', 'so, so'); CREATE TYPE pair AS (a int, b text); CREATE DOMAIN price AS numeric(6, 2)`,
+          )
         }
-        const cases = (isPostgres ? postgresColumns : mariadbColumns.slice(0, -2)).map(([type, ...values]) => [type.replace(/ DEFAULT.*/, ''), ...values])
+        const cases = (isPostgres ? postgresColumns : mariadbColumns.slice(0, -2)).map(([type, ...values]) => [
+          type.replace(/ DEFAULT.*/, ''),
+          ...values,
+        ])
         const rows = [1, 2].map((id) => `(${id}, ${cases.map((one) => one[id] ?? 'NULL')})`)
-        await run(source, `CREATE TABLE u (id int PRIMARY KEY, ${cases.map(([type], at) => `c${at} ${type}`)})`, `INSERT INTO u VALUES ${rows}`)
+        await run(
+          source,
+          `CREATE TABLE u (id int PRIMARY KEY, ${cases.map(([type], at) => `c${at} ${type}`)})`,
+          `INSERT INTO u VALUES ${rows}`,
+        )
         await expectCopy('u')
         const select = isPostgres
           ? `SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'u'::regclass ORDER BY attnum`
@@ -238,16 +282,57 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
         expect((await queryTexts(source, select)).flat().filter((type, at) => type !== copied[at])).toEqual(
           isPostgres ? ['price', 'character varying(5)', '"char"', 'mood', 'pair', 'mood[]'] : ['bit(1)'],
         )
-        const added = isPostgres ? cases : [['boolean', 'true'], ['decimal(5, 2)', '-1.005'], ["enum('a', 'b')", "'b'"], ['bigint unsigned', '18446744073709551615']]
+        const added = isPostgres
+          ? cases
+          : [
+              ['boolean', 'true'],
+              ['decimal(5, 2)', '-1.005'],
+              ["enum('a', 'b')", "'b'"],
+              ['bigint unsigned', '18446744073709551615'],
+            ]
         await run(source, `ALTER TABLE t ${added.map(([type, value], at) => `ADD c${at} ${type} DEFAULT ${value}`)}`)
         await expectCopy()
         expect([scene.countReads('t'), scene.worker.gaps]).toEqual([1, []])
       })
 
+    if (!isPostgres)
+      it('deletes the children of a parent without a read, unless the cascade is off or goes further', async () => {
+        const create = (name: string, parent: string) =>
+          `CREATE TABLE ${name} (id int PRIMARY KEY, up int, FOREIGN KEY (up) REFERENCES ${parent} (id) ON DELETE CASCADE)`
+        const expectAll = async () => {
+          for (const table of ['t', 'child', 'leaf']) await expectCopy(table)
+        }
+        await run(
+          source,
+          create('child', 't'),
+          create('leaf', 'child'),
+          'INSERT INTO child VALUES (1, 2), (2, 1), (3, 1), (4, 3), (5, NULL)',
+          'INSERT INTO leaf VALUES (1, 1), (2, 2)',
+        )
+        await expectAll()
+        await run(
+          source,
+          'DELETE FROM t WHERE id IN (1, 9)',
+          'REPLACE INTO t (id) VALUES (2)',
+          'INSERT INTO child VALUES (6, 2)',
+        )
+        await expectAll()
+        expect(scene.countReads('child')).toBe(1)
+        await run(source, 'SET foreign_key_checks = 0', 'DELETE FROM t WHERE id = 3')
+        await expectAll()
+        expect(scene.worker.gaps).toEqual([])
+      })
+
     if (isPostgres) {
       it('lets only the table wait whose migration a view prevents, and names the view', async () => {
         await run(target, 'CREATE VIEW letters AS SELECT a FROM t')
-        await run(source, 'ALTER TABLE t DROP a', 'UPDATE t SET b = 0', 'CREATE TABLE u (id int PRIMARY KEY)', 'INSERT INTO u VALUES (1)')
+        await run(
+          source,
+          'ALTER TABLE t DROP a',
+          'UPDATE t SET b = 0',
+          'CREATE TABLE u (id int PRIMARY KEY)',
+          'INSERT INTO u VALUES (1)',
+        )
         await scene.until(async () => expect(await read(target, 'u')).toEqual(['id', '1']))
         expect(scene.worker.gaps).toEqual([expect.stringMatching(/waits.*view letters/s)])
         await run(target, 'DROP VIEW letters')
@@ -256,14 +341,20 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       })
 
       it('reads a partitioned table again only for a partition with rows', async () => {
-        await run(source, `CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); INSERT INTO p VALUES (1)`)
+        await run(
+          source,
+          `CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE p1 PARTITION OF p FOR VALUES IN (1); INSERT INTO p VALUES (1)`,
+        )
         await expectCopy('p')
         await run(source, 'CREATE TABLE p2 PARTITION OF p FOR VALUES IN (2)', 'ALTER TABLE p ADD c int DEFAULT 3')
         await expectCopy('p')
         await run(source, 'INSERT INTO p VALUES (2)')
         await expectCopy('p')
         expect(scene.countReads('p')).toBe(1)
-        await run(source, 'CREATE TABLE p3 (LIKE p); INSERT INTO p3 VALUES (3); ALTER TABLE p ATTACH PARTITION p3 DEFAULT')
+        await run(
+          source,
+          'CREATE TABLE p3 (LIKE p); INSERT INTO p3 VALUES (3); ALTER TABLE p ATTACH PARTITION p3 DEFAULT',
+        )
         await expectCopy('p')
       })
     }

@@ -9,6 +9,7 @@ import { nameOfTable } from '../events/table-selection.ts'
 import type { Signals } from '../signals/signals.ts'
 import {
   type BinlogEvent,
+  checksForeignKeys,
   EventType,
   isRowsEvent,
   operationOf,
@@ -25,6 +26,7 @@ import type { BinlogCapture, EventPlace } from './binlog-capture.ts'
 import type { BinlogOffset } from './binlog-offset.ts'
 import { BinlogProgress } from './binlog-progress.ts'
 import { BATCH_BYTES_MAX, type BinlogSession } from './binlog-session.ts'
+import { type CascadedDelete, planCascadedDelete } from './cascaded-deletes.ts'
 import { Cascades } from './cascades.ts'
 import type { CopiedTables } from './copied-tables.ts'
 import { MappedTables } from './mapped-tables.ts'
@@ -120,6 +122,7 @@ export class BinlogReader {
   /** Returns the next records. Their DDL is in the schema history by then, so no stored offset can be ahead of it. */
   async read(waitMs = WAIT_MS): Promise<ChangeEvent[]> {
     const batchSize = this.#capture.settings['max.batch.size']
+    if (this.#copied !== undefined && this.#cascades.isStale) await this.#cascades.load()
     let bytes = 0
     while (this.#events.length < batchSize && bytes < BATCH_BYTES_MAX) {
       const event = this.#nextEvent()
@@ -295,7 +298,7 @@ export class BinlogReader {
     const isSkipped = written === Infinity && (this.#isSeeking || this.#transactionId === undefined)
     if (isSkipped || this.#isFilteredOut) return undefined
     const mapped = this.#tables.find(event)
-    if (operationOf(event) === 'd') this.#cascades.observeDelete(this.#tables.nameOf(event))
+    const cascaded = operationOf(event) === 'd' ? this.#observeDelete(event, mapped?.table) : []
     if (mapped === undefined) return void this.#copied?.markStale(this.#tables.nameOf(event))
     const { table, decoders } = mapped
     const { operation: kind, isComplete, cursor } = parseRows(event)
@@ -313,12 +316,34 @@ export class BinlogReader {
     this.#lastRow = changes.length - 1
     const rows = { event, table, place: this.#place(event), written }
     if (this.#signals.isSignalTable(table)) return this.#handleSignals(rows, changes)
+    // The children come first, so that a parent's offset includes them.
+    for (const { eventsOf } of cascaded)
+      for (const { before } of changes.slice(written))
+        this.#emit(eventsOf(before!, rows.place), this.#progress.rowOffset(event, written))
     if (this.#copied !== undefined) return void this.#emitCopied(this.#copied, rows, changes)
     for (let row = 0; row < changes.length; row += 1) {
       this.#signals.observe(table, changes[row])
       this.#emitChange(rows, changes[row]!, row)
     }
     return undefined
+  }
+
+  /** Returns the cascades of a delete that become events. The others are reported. */
+  #observeDelete(event: BinlogEvent, parent: CapturedTable<Cell> | undefined): CascadedDelete[] {
+    const name = this.#tables.nameOf(event)
+    const actions = this.#cascades
+      .listCertain(name)
+      .filter(({ child }) => this.#copied?.takesCascades(nameOfTable(child)))
+    const isExact = actions.length > 0 && checksForeignKeys(event) && parseRows(event).isComplete
+    const planned =
+      isExact && parent
+        ? actions.flatMap((action) => planCascadedDelete(this.#session, parent.definition, action) ?? [])
+        : []
+    this.#cascades.observeDelete(
+      name,
+      planned.map(({ action }) => action),
+    )
+    return planned
   }
 
   /** Emits the changes for `copy.exact`, unless a read of their table includes them. An error stops only that table. */

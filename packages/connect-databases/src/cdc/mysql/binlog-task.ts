@@ -322,7 +322,8 @@ export class BinlogTask implements SourceTask {
     return events.length > 0 ? events : isBlocked ? this.#readBlocking(session, stream) : reader.read()
   }
 
-  #readCopies(copied: CopiedTables, reader: BinlogReader): Promise<ChangeEvent[]> {
+  async #readCopies(copied: CopiedTables, reader: BinlogReader): Promise<ChangeEvent[]> {
+    await copied.poll()
     return copied.copies.poll(copied, {
       offset: () => this.#offset!,
       isBetweenTransactions: () => !reader.isInTransaction,

@@ -6,6 +6,7 @@ import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import type { BinlogSession } from './binlog-session.ts'
 import { quoteTable } from './schema/ddl-statements.ts'
 import { Tokens } from './schema/ddl-tokens.ts'
+import { hasReached, type LogPosition, readLogEnd } from './server/server-state.ts'
 import type { Cell } from './values/cell.ts'
 
 const CHILDREN = `SELECT DISTINCT table_schema, table_name FROM information_schema.key_column_usage
@@ -14,10 +15,11 @@ const CHILDREN = `SELECT DISTINCT table_schema, table_name FROM information_sche
 const NOT_VISIBLE = /^(1049|1142|1146)$/
 
 /** An ON DELETE or ON UPDATE clause that changes the rows of `child`. */
-interface Action {
+export interface Action {
   readonly child: TableId
   readonly on: string
   readonly isCascade: boolean
+  readonly childColumns: readonly string[]
   readonly parentColumns: readonly string[]
 }
 
@@ -29,6 +31,8 @@ export class Cascades {
   readonly #actions = new Map<string, Action[]>()
   readonly #checkedDeletes = new Set<string>()
   readonly #reported = new Set<string>()
+  /** The actions come from the server as it is now, so they are certain only for the events after this position. */
+  #loadedAt: LogPosition | undefined
   isStale = true
 
   /** With `onChange`, the class passes it each table that may have changed, instead of reporting a gap. */
@@ -54,16 +58,31 @@ export class Cascades {
       for (const [line] of (rows[0]?.[1] ?? '').matchAll(/^ {2}CONSTRAINT `(?:[^`]|``)+` FOREIGN KEY .*/gm))
         this.#add(child, new Tokens(line))
     }
+    if (this.#onChange !== undefined) this.#loadedAt = await readLogEnd(control)
     this.isStale = false
   }
 
-  observeDelete(parent: string): void {
-    if (this.#checkedDeletes.has(parent)) return
+  /** Returns the foreign keys along which the current event's deletes are known to cascade. */
+  listCertain(parent: string): Action[] {
+    if (this.#loadedAt === undefined || hasReached(this.#loadedAt, this.#session.streamed)) return []
+    return (this.#actions.get(parent) ?? []).filter(
+      ({ child, on, isCascade }) => on === 'DELETE' && isCascade && nameOfTable(child) !== parent,
+    )
+  }
+
+  /** The caller passes on the deletes of the `handled` actions itself, but not what follows from those. */
+  observeDelete(parent: string, handled: readonly Action[] = []): void {
+    if (this.#checkedDeletes.has(parent)) {
+      // In a cycle, more rows of this table are deleted than the binlog shows, and so are their children.
+      if (this.#onChange !== undefined)
+        for (const action of this.#actions.get(parent) ?? []) if (action.on === 'DELETE') this.#report(parent, action)
+      return
+    }
     this.#checkedDeletes.add(parent)
     for (const action of this.#actions.get(parent) ?? []) {
       if (action.on !== 'DELETE') continue
       if (action.isCascade) this.observeDelete(nameOfTable(action.child))
-      this.#report(parent, action)
+      if (!handled.includes(action)) this.#report(parent, action)
     }
     if (this.#onChange !== undefined) this.#checkedDeletes.delete(parent)
   }
@@ -79,7 +98,10 @@ export class Cascades {
   }
 
   #add(child: TableId, tokens: Tokens): void {
-    while (!tokens.accept('REFERENCES')) tokens.skip()
+    while (!tokens.isAt('(')) tokens.next()
+    const childColumns: string[] = []
+    while (tokens.acceptAny('(', ',')) childColumns.push(tokens.name().toLowerCase())
+    while (!tokens.accept('REFERENCES')) tokens.next()
     const first = tokens.name()
     const parent = nameOfTable(tokens.accept('.') ? { schema: first, name: tokens.name() } : { ...child, name: first })
     const parentColumns: string[] = []
@@ -88,7 +110,8 @@ export class Cascades {
     this.#actions.set(parent, actions)
     while (!tokens.isAtEnd) {
       const on = tokens.next().key
-      if (tokens.isAt('CASCADE', 'SET')) actions.push({ child, on, isCascade: tokens.isAt('CASCADE'), parentColumns })
+      if (tokens.isAt('CASCADE', 'SET'))
+        actions.push({ child, on, isCascade: tokens.isAt('CASCADE'), childColumns, parentColumns })
     }
   }
 

@@ -13,7 +13,7 @@ import type { ColumnChanges } from './schema/column-changes.ts'
 import { applyStatement, quoteTable, type StatementEffect } from './schema/ddl-statements.ts'
 import type { Table } from './schema/table.ts'
 import type { ServerConnection } from './server/server-connection.ts'
-import { readLogEnd } from './server/server-state.ts'
+import { findFilterProblem, readLogEnd, readLogStatus } from './server/server-state.ts'
 import { snapshotPlace } from './snapshot-reader.ts'
 import { listTables } from './snapshot-schemas.ts'
 import { TableScan } from './table-scan.ts'
@@ -41,6 +41,7 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
   readonly copies: BinlogCopies
   readonly #session: BinlogSession
   readonly #reads: RequestedReads
+  #isListStale = false
 
   constructor(session: BinlogSession, copies: BinlogCopies, reads: RequestedReads) {
     this.#reads = reads
@@ -56,8 +57,14 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
       if (!hasTable(id)) copies.states.remove(id)
       else if (mark !== undefined && mark.serverId !== this.#serverId) copies.request(id, 'the server has changed')
     }
-    for (const id of (await listTables(this.#session)).filter(hasTable))
-      if (copies.states.get(nameOfTable(id)) === undefined) copies.request(id, 'it is new')
+    const status = await readLogStatus(this.#session.control)
+    for (const id of (await this.#list()).filter(hasTable))
+      if (findFilterProblem(status, id.schema)) copies.request(id, 'the binlog lacks its changes')
+      else if (copies.states.get(nameOfTable(id)) === undefined) copies.request(id, 'it is new')
+  }
+
+  async poll(): Promise<void> {
+    if (this.#isListStale) await this.#list()
   }
 
   /** Returns the table's state if no read has seen, or is about to see, the event that the session has just read. */
@@ -75,6 +82,14 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
     if (state === undefined) return false
     if (!isStreamed(state)) this.copies.markStale(state)
     return isStreamed(state)
+  }
+
+  /** Whether a table's copies have its rows as they are before the current event, and can delete them by a foreign key. */
+  takesCascades(name: string): boolean {
+    const state = this.#findUnseen(name)
+    return (
+      this.#session.capture.settings['copy.alter.mode'] === 'always' && state?.state === 'streaming' && !state.stale
+    )
   }
 
   /** Handles a change of a table's rows that cannot become records. */
@@ -96,6 +111,7 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
     for (const id of modified === undefined ? repartitioned : [modified]) this.markStale(nameOfTable(id))
     const altered = changes.filter(({ type }) => type !== 'TRUNCATE').flatMap(({ id, previousId }) => [id, previousId])
     for (const id of [...altered, ...dropped, failure?.id]) {
+      this.#isListStale ||= id !== undefined && !this.#session.capture.hasTable(id)
       if (id === undefined || !this.#session.capture.hasTable(id)) continue
       const name = nameOfTable(id)
       const state = this.#findUnseen(name)
@@ -111,6 +127,8 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
   async open(id: TableId, resumed?: ReadMark): Promise<TableRead<Cell, ReadMark>> {
     const { capture } = this.#session
     const origin = this.#originOf(id)
+    const filter = findFilterProblem(await readLogStatus(this.#session.control), id.schema)
+    if (filter !== undefined) throw new ConnectError(filter)
     const begun = await this.#begin(id).catch((error: unknown) => {
       if (error instanceof SqlError && UNKNOWN_TABLE.test(error.code ?? '')) return undefined
       return explainFailure('it cannot be locked and read', 'The user needs SELECT and LOCK TABLES')(asBusy(error))
@@ -165,6 +183,14 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
 
   get #serverId(): string {
     return this.#session.server.variables.get('server_id') ?? ''
+  }
+
+  async #list(): Promise<TableId[]> {
+    const { hasTable, hasDatabase } = this.#session.capture
+    const tables = await listTables(this.#session)
+    this.copies.states.setSkipped(tables.filter((id) => hasDatabase(id.schema) && !hasTable(id)).map((id) => ({ id })))
+    this.#isListStale = false
+    return tables
   }
 
   #describe(select: string, id: TableId) {

@@ -10,7 +10,7 @@ import { Catalog } from './schema/catalog.ts'
 import { applyStatement, quoteTable } from './schema/ddl-statements.ts'
 import { type Column, labelsOf, type Table } from './schema/table.ts'
 import type { ServerConnection } from './server/server-connection.ts'
-import { type LogPosition, readLogEnd, readMysqlGtids } from './server/server-state.ts'
+import { hasReached, readLogEnd, readMysqlGtids } from './server/server-state.ts'
 import { snapshotPlace } from './snapshot-reader.ts'
 import { listTables } from './snapshot-schemas.ts'
 import { selectAll, TableScan } from './table-scan.ts'
@@ -162,8 +162,4 @@ function formatDuration(micros: number): string {
   const seconds = Math.floor(Math.abs(micros) / 1e6)
   const clock = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60].map((part) => pad(part, 2))
   return `${micros < 0 ? '-' : ''}${clock.join(':')}.${pad(Math.abs(micros) % 1e6, 6)}`
-}
-
-function hasReached(one: Omit<LogPosition, 'gtids'>, other: Omit<LogPosition, 'gtids'>): boolean {
-  return (one.file.localeCompare(other.file, 'en', { numeric: true }) || one.position - other.position) >= 0
 }

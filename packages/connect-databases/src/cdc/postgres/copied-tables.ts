@@ -35,6 +35,11 @@ const TYPES = `WITH RECURSIVE typed (name, type, modifier) AS (
   SELECT name, format_type(type, modifier) FROM typed JOIN pg_type t ON type IN (t.oid, t.typarray)
   WHERE t.typtype IN ('b', 'r', 'm') AND t.typcategory <> 'A' AND t.typname !~ '^(varchar$|char$|reg)'`
 
+const OTHERS = `SELECT nspname, relname, CASE WHEN relkind = 'f' THEN 'it is a foreign table' WHEN relkind = 'm' THEN 'it is a materialized view'
+    WHEN relpersistence = 'u' THEN 'it is unlogged' END
+  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+  WHERE relkind IN ('r', 'p', 'f', 'm') AND NOT relispartition AND nspname !~ '^pg_' AND nspname <> 'information_schema' ORDER BY 1, 2`
+
 /** PostgreSQL's part of `copy.exact`: it watches the catalog, keeps the publication in step with it, and reads tables. */
 export class CopiedTables implements CopySource<string, ReadMark> {
   readonly copies: PostgresCopies
@@ -123,6 +128,11 @@ export class CopiedTables implements CopySource<string, ReadMark> {
       Array.from(this.#listed.values(), ({ oid }) => oid),
     )
     const isCaptured = captureFilter(settings)
+    const others = (await client.rows(OTHERS)).map(([schema, name, reason]) => ({
+      id: { schema: schema!, name: name! },
+      reason,
+    }))
+    copies.states.setSkipped(others.filter(({ id, reason }) => reason !== null || !isCaptured(id)))
     for (const { id, mark, state } of copies.states.list()) {
       if (!isCaptured(id)) copies.states.remove(id)
       else if (!this.#listed.has(nameOfTable(id)) && (mark !== undefined || state === 'stopped'))

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
 import { ROW_NUMBER } from '@ottla/connect/formats'
 import { IncompleteCopyError, type ReadStep, TableBlockedError } from '@ottla/connect/internal/changes'
 import { type Column, qualifiedName, queryTexts, quoteTable, type TableName } from '../../sql/database.ts'
@@ -62,6 +62,14 @@ export class LiveTable {
 
   async storeStep(step: number): Promise<void> {
     await (await this.#database.connection()).write([{ sql: `UPDATE ${this.#quote(this.#state)} SET step = ${step}` }])
+  }
+
+  /** Without an index, each delete by a foreign key would scan the table. */
+  async ensureIndex(columns: readonly string[]): Promise<void> {
+    if ((await this.#query(this.#ddl.selectIndexes(this.name))).some(([, first]) => first === columns[0])) return
+    if ((await this.#readColumns(this.name)).length === 0) throw droppedError(this.name)
+    const names = columns.map(this.#database.dialect.quote)
+    await this.#run([`CREATE INDEX _ottla_${randomBytes(8).toString('hex')} ON ${this.#quote(this.name)} (${names})`])
   }
 
   drop(): Promise<void> {
@@ -168,9 +176,16 @@ export class LiveTable {
     const described = (await (await this.#database.connection()).describe(this.work))!
     const add = ({ name, type }: DeclaredColumn) =>
       `ADD ${quote(name)} ${type} NULL${wanted.defaultOf(described.find((column) => column.name === name)!, type)}`
-    return [...dropped.map(({ name }) => `DROP COLUMN ${quote(name)}`), ...added.map(add)].map((clause) =>
-      this.#alter(clause),
-    )
+    // SQLite cannot drop a column of an index. The next cascade creates the sink's own again.
+    const indexes =
+      dropped.length > 0 && this.#database.dialect.name === 'SQLite'
+        ? await this.#query(this.#ddl.selectIndexes(this.name))
+        : []
+    return [
+      ...indexes.flatMap(([name = '']) => (name.startsWith('_ottla_') ? `DROP INDEX ${quote(name)}` : [])),
+      ...dropped.map(({ name }) => this.#alter(`DROP COLUMN ${quote(name)}`)),
+      ...added.map((column) => this.#alter(add(column))),
+    ]
   }
 
   async #compare(): Promise<LayoutDifference> {

@@ -36,6 +36,8 @@ interface TargetDdl {
   selectColumns(table: TableName): string
   /** Selects the unique indexes beside the primary key. */
   selectUniqueIndexes(table: TableName): string
+  /** Selects the name and the first column of each index of the whole table. */
+  selectIndexes(table: TableName): string
   /** Other readers queue behind a statement that waits for a lock. */
   readonly limitLockWait: readonly string[]
   /** Returns the clause that converts a column's values in place. */
@@ -59,6 +61,8 @@ const postgresDdl: TargetDdl = {
     FROM pg_attribute WHERE attrelid = ${regclass(table)} AND attnum > 0 AND NOT attisdropped ORDER BY attnum`,
   selectUniqueIndexes: (table) =>
     `SELECT 1 FROM pg_index WHERE indrelid = ${regclass(table)} AND (indisunique OR indisexclusion) AND NOT indisprimary`,
+  selectIndexes: (table) => `SELECT indexrelid::regclass::text, attname FROM pg_index
+    JOIN pg_attribute ON attrelid = indrelid AND attnum = indkey[0] WHERE indrelid = ${regclass(table)} AND indpred IS NULL`,
   // Autovacuum gives way after one second.
   limitLockWait: [`SET LOCAL lock_timeout = '1500ms'`],
   retype: (column) => alterType(column, doubleQuoted(column.name)),
@@ -102,6 +106,8 @@ const mysqlDdl: TargetDdl = {
     FROM information_schema.columns WHERE ${inMysql(table)} ORDER BY ordinal_position`,
   selectUniqueIndexes: (table) =>
     `SELECT 1 FROM information_schema.statistics WHERE ${inMysql(table)} AND NOT non_unique AND index_name <> 'PRIMARY'`,
+  selectIndexes: (table) =>
+    `SELECT index_name, column_name FROM information_schema.statistics WHERE ${inMysql(table)} AND seq_in_index = 1`,
   limitLockWait: ['SET SESSION lock_wait_timeout = 1'],
   retype: (column) => `MODIFY ${defineInMysql(column)}`,
 
@@ -139,13 +145,16 @@ const sqliteDdl: TargetDdl = {
   selectColumns: ({ name }) => `SELECT name, type, pk > 0, "notnull" FROM pragma_table_info(${singleQuoted(name)})`,
   selectUniqueIndexes: ({ name }) =>
     `SELECT 1 FROM pragma_index_list(${singleQuoted(name)}) WHERE "unique" AND origin <> 'pk'`,
+  selectIndexes: ({ name }) =>
+    `SELECT i.name, c.name FROM pragma_index_list(${singleQuoted(name)}) i, pragma_index_info(i.name) c WHERE seqno = 0 AND NOT partial`,
   limitLockWait: [],
 
   // Views go by the table's name.
   async rebuild({ table, wanted, fill }, connection) {
     const target = doubleQuoted(table.name)
     const select = `SELECT sql FROM sqlite_master
-      WHERE tbl_name = ${singleQuoted(table.name)} COLLATE NOCASE AND type IN ('index', 'trigger') AND sql IS NOT NULL`
+      WHERE tbl_name = ${singleQuoted(table.name)} COLLATE NOCASE AND type IN ('index', 'trigger') AND sql IS NOT NULL
+        AND name NOT GLOB '_ottla_*'`
     const columns = wanted.map(({ name, type, isKey }) => `${doubleQuoted(name)} ${type}${isKey ? ' NOT NULL' : ''}`)
     return [
       `DROP TABLE ${target}`,

@@ -2,6 +2,7 @@ import type { SinkContext, SinkRecord, TopicPartition } from '@ottla/connect'
 import {
   type Alteration,
   advanceRead,
+  CASCADE_HEADER,
   type Change,
   type CopyCore,
   findReadStep,
@@ -20,6 +21,8 @@ export interface TargetCopy {
   readonly table: LiveTable
   /** Whether a read has filled the table, so that a new one in its place would lack rows. */
   readonly mustExist: boolean
+  /** The foreign keys that are known to have an index. */
+  readonly indexed: Set<string>
   read: TrackedRead | undefined
   /** The highest step of `read` that the task has seen. */
   step: number
@@ -68,14 +71,20 @@ export class TargetCopies {
     for (const key of this.#copies.keys()) if (topics.has(key.split(' ')[0]!)) this.#copies.delete(key)
   }
 
-  /** Returns a row's copy, and counts the row. It is a promise only for the first row. */
+  /** Returns a row's copy, and counts the row. It is a promise only for the first row, and the first delete by a foreign key. */
   admit(row: SinkRecord, change: Change): TargetCopy | Promise<TargetCopy> {
     const copy = this.#copies.get(keyOf(row))
     if (copy === undefined) return this.#load(row).then(() => this.admit(row, change))
     // A tombstone has no number.
     if (copy.read !== undefined && change.source !== undefined)
       copy.step = advanceRead({ id: copy.read.id, step: copy.step }, row.headers)
-    return copy
+    if (change.kind !== 'delete' || !row.headers.some(({ key }) => key === CASCADE_HEADER)) return copy
+    const columns = fieldsOf(row, this.#parts.settings).map(({ name }) => this.#parts.database.storedName(name))
+    if (copy.indexed.has(columns.join())) return copy
+    return copy.table.ensureIndex(columns).then(() => {
+      copy.indexed.add(columns.join())
+      return copy
+    })
   }
 
   /** Call it when the admitted rows are written, and before their offsets are committed. */
@@ -145,7 +154,13 @@ export class TargetCopies {
   async #load(row: SinkRecord): Promise<TargetCopy> {
     const table = this.#forget(row)
     const read = await table.loadRead()
-    const copy = { table, read, step: read?.step ?? 0, mustExist: this.#filled.get(row.originalTopic) === row.topic }
+    const copy = {
+      table,
+      indexed: new Set<string>(),
+      read,
+      step: read?.step ?? 0,
+      mustExist: this.#filled.get(row.originalTopic) === row.topic,
+    }
     this.#copies.set(keyOf(row), copy)
     return copy
   }

@@ -49,7 +49,9 @@ async function readStatus(site: Site): Promise<Status> {
   const { code, output } = await site.attempt('ottla sync status shop')
   // The first line always has both addresses, which must not count as naming a cause.
   const lines = output.replace(/, from .*/, '').split('\n')
-  const problems = lines.filter((line) => !/^(shop: running$|TABLE |public\.\w+ +streaming .* 0$)/.test(line.trim()))
+  const problems = lines.filter(
+    (line) => !/^(shop: running$|TABLE |public\.\w+ +streaming .* 0 +\S+$)/.test(line.trim()),
+  )
   return { isClean: code === 0 && problems.length === 0, text: problems.join('\n') }
 }
 
@@ -109,7 +111,10 @@ export const replica: Job = {
       observer.allowAnyStatus()
       await job.source.setPassword('second-secret')
       site.env.SOURCE_URL = job.source.url('second-secret')
-      await site.run('sh create.sh')
+      await site.run('ottla sync update shop --from "$SOURCE_URL"')
+      await job.target.setPassword('third-secret')
+      site.env.TARGET_URL = job.target.url('third-secret')
+      await site.run('ottla sync update shop --to "$TARGET_URL"')
     }),
     'new-field': cell(addColumns('')),
     'new-field-default': cell(addColumns('NOT NULL DEFAULT 1.50')),

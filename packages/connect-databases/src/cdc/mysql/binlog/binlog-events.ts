@@ -238,3 +238,8 @@ function inflate(cursor: ByteCursor): Buffer {
   const length = cursor.uintBigEndian(cursor.byte() & 7)
   return inflateSync(cursor.rest(), { maxOutputLength: Math.min(Math.max(length, 1), 2 ** 30) })
 }
+
+/** Whether the session of a rows event had `foreign_key_checks`, without which nothing cascades. The flags follow the table's number. */
+export function checksForeignKeys({ body }: BinlogEvent): boolean {
+  return (body.readUInt16LE(6) & 2) === 0
+}

@@ -47,13 +47,29 @@ export async function readServerState(connection: ServerConnection): Promise<Ser
 
 /** Returns the end of the binlog. Its GTIDs are those of MySQL; for MariaDB's, use `findMariadbGtids`. */
 export async function readLogEnd(connection: ServerConnection): Promise<LogPosition> {
+  const status = await readLogStatus(connection)
+  return { file: status[0]!, position: Number(status[1]), gtids: GtidSet.parse(status[4] ?? '') }
+}
+
+/** Returns why the binlog with this status lacks the changes of a database, if it does. */
+export function findFilterProblem(
+  [, , logged, ignored]: readonly (string | null)[],
+  database: string,
+): string | undefined {
+  const isListed = (logged || ignored || '').split(',').includes(database)
+  return isListed === Boolean(logged)
+    ? undefined
+    : `binlog-${logged ? 'do' : 'ignore'}-db keeps ${database} out of the binlog`
+}
+
+export async function readLogStatus(connection: ServerConnection): Promise<readonly (string | null)[]> {
   // MySQL 8.4 has only the second of these statements.
   const [status] = await connection.query('SHOW MASTER STATUS').catch((error: unknown) => {
     if (error instanceof SqlError && error.code === SYNTAX_ERROR) return connection.query('SHOW BINARY LOG STATUS')
     throw error
   })
   if (status === undefined) throw new ConnectError('the server does not write a binlog')
-  return { file: status[0]!, position: Number(status[1]), gtids: GtidSet.parse(status[4] ?? '') }
+  return status
 }
 
 /** Returns the size of each binlog file, from the oldest to the newest. */
@@ -74,4 +90,8 @@ export async function findMariadbGtids(
   const name = `_utf8mb4 x'${Buffer.from(file).toString('hex')}'`
   const [[text] = []] = await connection.query(`SELECT BINLOG_GTID_POS(${name}, ${position})`)
   return typeof text === 'string' ? GtidSet.parse(text) : undefined
+}
+
+export function hasReached(one: Omit<LogPosition, 'gtids'>, other: Omit<LogPosition, 'gtids'>): boolean {
+  return (one.file.localeCompare(other.file, 'en', { numeric: true }) || one.position - other.position) >= 0
 }

@@ -1,0 +1,138 @@
+import { setTimeout as delay } from 'node:timers/promises'
+import { connect } from '@ottla/client'
+import { parseAddress } from '@ottla/connect-databases/sync'
+import { startPostgres } from '@ottla/connect-databases/testing'
+import { BrokerProcess, ConnectProcess, memoryOf, ottla, ottlaFile, runProgram, ToolError } from '@ottla/rig'
+import { inTurn, programOf } from '../options.ts'
+import type { Column, Measures, Round } from '../report.ts'
+import type { CdcOptions } from './cdc.ts'
+
+export const syncColumns: readonly Column[] = [
+  { measure: 'seconds', title: 'seconds', digits: 1, better: 'less' },
+  { measure: 'rowsRead', title: 'rows read', digits: 0, better: 'less' },
+  { measure: 'lagMs', title: 'longest lag of another table, ms', digits: 0, better: 'less' },
+  { measure: 'waitMs', title: "the source's longest wait, ms", digits: 0, better: 'less' },
+  { measure: 'peakMb', title: 'peak MB of the worker', digits: 0, better: 'less' },
+]
+
+const PROBE_EVERY_MS = 100
+const PATIENCE_MS = 3_600_000
+const TOPIC = 'sync.shop.public.orders'
+
+/** Benchmarks `ottla sync` between two PostgreSQL servers. The peer is another build of Ottla. */
+export async function benchSync(options: CdcOptions, onRound: (round: Round) => void): Promise<void> {
+  const { peer, database, bootstrap, only, schemas, debeziumVersion } = options
+  if (peer === 'kafka' || database !== 'postgres' || (bootstrap ?? only ?? schemas ?? debeziumVersion) !== undefined)
+    throw new ToolError('cdc --sync takes only --rows, --rounds, --heap-mb, and a build of Ottla as --peer')
+  const builds = [{ name: 'ottla', file: ottlaFile() }, ...(peer ? [{ name: 'peer', file: programOf(peer) }] : [])]
+  for (let round = 0; round < options.rounds; round += 1) {
+    const results = new Map<string, Record<string, Measures>>()
+    for (const { name, file } of inTurn(builds, round)) {
+      process.stderr.write(`measuring ${name} ...\n`)
+      results.set(name, await measure(file, options))
+    }
+    for (const { name } of builds)
+      for (const [row, measures] of Object.entries(results.get(name)!)) onRound({ row, broker: name, measures })
+  }
+}
+
+async function startDatabase() {
+  const server = await startPostgres({ max_wal_size: '8GB' })
+  const url = `postgresql://${server.user}:${server.password}@127.0.0.1:${server.port}/postgres`
+  const address = parseAddress(url)
+  const connection = await address.dialect.connect(address)
+  return {
+    url,
+    connection,
+    /** Runs statements in a session of their own. */
+    sql: (text: string) => server.sql('postgres', text),
+    [Symbol.asyncDispose]: () => connection.close().then(server.stop),
+  }
+}
+
+async function measure(file: string, { rows, heapMb }: CdcOptions): Promise<Record<string, Measures>> {
+  await using source = await startDatabase()
+  await using target = await startDatabase()
+  const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
+  await using _broker = { [Symbol.asyncDispose]: () => broker.dispose() }
+  await using client = await connect({ bootstrapServers: broker.bootstrap })
+  const args = [...(heapMb === undefined ? [] : [`--max-old-space-size=${heapMb}`]), file, 'connect-distributed']
+  const { bootstrap, folder } = broker
+  const worker = await ConnectProcess.prepare(
+    { name: 'ottla', file: process.execPath, args },
+    { bootstrap, folder, groupId: 'sync' },
+  )
+  await using _worker = { [Symbol.asyncDispose]: () => worker.end('SIGKILL') }
+  await worker.start()
+  await source.sql(`CREATE TABLE clock (id int PRIMARY KEY, ms int); INSERT INTO clock VALUES (1, 0); CREATE SCHEMA hidden;
+    CREATE TYPE stage AS ENUM ('new');
+    CREATE TABLE hidden.orders (id bigint PRIMARY KEY, customer int, note text, total numeric(9, 2), placed timestamptz, stage stage);
+    INSERT INTO hidden.orders SELECT n, n % 1000, md5(n::text), n % 9999 / 7.0, now(), 'new' FROM generate_series(1, ${rows}) n`)
+  const places = ['--from', source.url, '--to', target.url, '-b', bootstrap, '--url', `http://${worker.workerId}`]
+  const created = await runProgram(process.execPath, [
+    file,
+    'sync',
+    'create',
+    'shop',
+    '--exclude',
+    'hidden.*',
+    '--set-source',
+    'copy.check.interval.ms=1000',
+    ...places,
+  ])
+  if (created.code !== 0) throw new ToolError(String(created.stderr))
+  await worker.until('the first table', async () => (await target.sql('SELECT ms FROM clock')).length > 0)
+
+  const select = async (sql: string) => (await (await target.connection.openCursor(sql)).read(2))[0]?.[0]
+  const countRecords = async () => (await client.admin.partitions.bounds({ topic: TOPIC, partition: 0 })).latest
+  /** The last row arrives last, and the work tables of a read are dropped with its deletes. */
+  const hasArrived = async (part: object) =>
+    (await select(
+      `SELECT to_regclass('orders') WHERE NOT EXISTS (SELECT FROM pg_tables WHERE tablename ~ '^_ottla')`,
+    )) && select(`SELECT 1 FROM orders o WHERE id = ${rows} AND to_jsonb(o) @> '${JSON.stringify(part)}'`)
+  let recordCount = 0
+
+  async function watch(statement: string, expected: object, second?: string): Promise<Measures> {
+    await source.sql(statement)
+    const startMs = performance.now()
+    let [lagMs, waitMs] = [0, 0]
+    let migrating: Promise<unknown> | undefined
+    for (let isDone = false; !isDone; await delay(PROBE_EVERY_MS)) {
+      const nowMs = performance.now()
+      if (nowMs - startMs > PATIENCE_MS) throw new ToolError(`the copy has not followed ${statement}`)
+      // The second statement takes the lock of a write, but adds no record.
+      await source.connection.write([
+        { sql: `UPDATE clock SET ms = ${Math.floor(nowMs)}; DELETE FROM orders WHERE id = 0` },
+      ])
+      waitMs = Math.max(waitMs, performance.now() - nowMs)
+      lagMs = Math.max(lagMs, nowMs - Math.max(startMs, Number(await select('SELECT ms FROM clock'))))
+      if (second && !migrating && (await countRecords()) > recordCount + 1) migrating = source.sql(second)
+      isDone = Boolean(await hasArrived(expected))
+    }
+    await migrating
+    const seconds = (performance.now() - startMs) / 1000
+    const before = recordCount
+    recordCount = await countRecords()
+    // One record announces the read or the new column.
+    return {
+      seconds,
+      rowsRead: recordCount - before - 1,
+      lagMs,
+      waitMs,
+      peakMb: (await memoryOf(worker.pid)).peakBytes / 1e6,
+    }
+  }
+
+  return {
+    'first copy': await watch('ALTER TABLE hidden.orders SET SCHEMA public', {}),
+    'a column with a constant default': await watch('ALTER TABLE orders ADD paid boolean NOT NULL DEFAULT true', {
+      paid: true,
+    }),
+    // Renaming a label changes every row, without a rewrite that would block the source by itself.
+    'a read, with a second migration': await watch(
+      `ALTER TYPE stage RENAME VALUE 'new' TO 'open'`,
+      { stage: 'open', coupon: 1 },
+      'ALTER TABLE orders ADD coupon int DEFAULT 1',
+    ),
+  }
+}
