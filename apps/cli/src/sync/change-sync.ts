@@ -1,7 +1,9 @@
 /** Updates, repairs and deletes syncs. */
+
 import { isDeepStrictEqual } from 'node:util'
 import { succeeded } from '@ottla/client'
-import { addressOfSource, kindOf, namesOf, planUpdate, withConnection } from '@ottla/connect-databases/sync'
+import { planUpdate } from '@ottla/connect-databases/internal/plan-update'
+import { addressOfSource, kindOf, namesOf, withConnection } from '@ottla/connect-databases/sync'
 import { messageOf } from '@ottla/platform'
 import { withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
