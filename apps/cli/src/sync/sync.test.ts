@@ -115,6 +115,7 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
         'SELECT count(*) FROM pg_replication_slots UNION ALL SELECT count(*) FROM pg_publication',
       ),
     ).toEqual(['0', '0'])
+    await postgres.sql('shop', "ALTER ROLE copier PASSWORD 'p@ss/w0rd'")
     expect((await site.sync(...create)).err).toContain('it has tables already (orders, visits)')
     expect([rejected.err, printed, created, status, site.log()].join()).not.toMatch(
       new RegExp(`w0rd|${mariadb.password}`),

@@ -1,4 +1,5 @@
 /** A source task and a JDBC sink task in one process, with the parts of a worker that a copy relies on. */
+import { Readable } from 'node:stream'
 import {
   RetriableError,
   type SinkRecord,
@@ -81,6 +82,7 @@ export class CopyScene {
       ...this.worker,
       commit: async ({ topic, offset }) => void this.#committed.set(topic, offset),
       seek: ([wanted]) => void this.#positions.set(wanted!.topic, wanted!.offset),
+      readAt: (_partition, offsets) => Readable.from(offsets.map((offset) => this.records[offset])),
       pause: ([partition]) => void this.#paused.add(partition!.topic),
       resume: ([partition]) => void this.#paused.delete(partition!.topic),
     })
@@ -128,7 +130,9 @@ export class CopyScene {
     }
     for (const { partition, offset } of source.currentOffsets?.() ?? [])
       this.#acknowledged.set(JSON.stringify(partition), offset)
-    const due = this.records.filter(({ topic, offset }) => !this.#paused.has(topic) && offset >= (this.#positions.get(topic) ?? 0))
+    const due = this.records.filter(
+      ({ topic, offset }) => !this.#paused.has(topic) && offset >= (this.#positions.get(topic) ?? 0),
+    )
     for (const { topic, offset } of due) this.#positions.set(topic, offset + 1)
     if (delivered) await this.#sink!.put(due)
     return polled.length

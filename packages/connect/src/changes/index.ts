@@ -2,6 +2,6 @@ export { type Alteration, type Change, decodeAlteration, decodeChange, kindOfCap
 export { CopyCore, type CopyWriter, type WriteFailure } from './copy-core.ts'
 export { missingRowTimeout } from './missing-rows.ts'
 export { advanceRead, endsRead, findReadStep, type ReadStep, readStepHeader, seesWholeReads } from './read-steps.ts'
-export { alterationHeader, CASCADE_HEADER, keySchemaOf, type TableLayout } from './replacement.ts'
+export { alterationHeader, CASCADE_HEADER, keySchemaOf, readReplacement, type TableLayout } from './replacement.ts'
 export { IncompleteCopyError, TableBlockedError, TableMismatchError } from './table-mismatch.ts'
 export type { Target } from './target-owners.ts'

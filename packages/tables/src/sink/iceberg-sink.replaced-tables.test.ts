@@ -166,3 +166,12 @@ it('keeps the rows of a table whose columns are added, renamed and dropped', () 
     })
     expect([await rowsOf(scene), scene.failure]).toEqual([[{ id: 1, remark: 'a', paid: null }], undefined])
   }))
+
+it('asks for another read of a table that was dropped in the catalog', () =>
+  SinkScene.run(async (scene) => {
+    await scene.start({ ...SETTINGS, 'tables.on.error': 'stop-table' })
+    await send(scene, 'orders', numbered('a.0', replace('table', { id: 1 })), numbered('a.1.end', read({ id: 1 })))
+    scene.warehouse.tables.delete(TABLE)
+    await scene.settle()
+    expect(await scene.herder.gaps()).toMatchObject([{ code: 'COPY_INCOMPLETE' }])
+  }))

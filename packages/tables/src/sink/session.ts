@@ -6,6 +6,7 @@ import {
   findReadStep,
   IncompleteCopyError,
   kindOfCaptured,
+  readReplacement,
   TableMismatchError,
 } from '@ottla/connect/internal/changes'
 import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
@@ -117,6 +118,7 @@ export class Session {
     await forEachTable([...this.#writers], async ([label, writer]) => {
       const topics = this.#topics.filter(({ topic }) => this.#byTopic.get(topic)!.tables.includes(label))
       await writer.open(new TableLedger(config, 'listed', topics, this.cursors))
+      if (!writer.exists) for (const topic of topics) await this.#stopIfDropped(label, topic)
     })
     const storedOf = (cursor: Cursor) =>
       config.isDynamic
@@ -253,6 +255,25 @@ export class Session {
     await this.#countStep(writer, record)
   }
 
+  async #noteRead({ exists, config }: TableWriter, record: SinkRecord): Promise<void> {
+    const { topic, topicId } = this.#topicOf(record.originalTopic)
+    const isRead = findReadStep(record.headers) !== undefined
+    if (isRead) await this.#core.closeRepairedGaps(record)
+    // The user may drop the empty table that remains of a dropped one.
+    await this.#host.context.notes?.store(`copy-${topic}`, { label: isRead && exists ? config.label : null, topicId })
+  }
+
+  /** The topic may no longer have the read that filled the table, so a new table has to begin with a read too. */
+  async #stopIfDropped(label: string, { topic, topicId }: SourceTopic): Promise<void> {
+    const { stopped } = this.#core
+    if (stopped === undefined || stopped.has(topic)) return
+    const note = await this.#host.context.notes?.read(`copy-${topic}`)
+    if (note?.label === label && note.topicId === topicId)
+      await stopped.stop({ originalTopic: topic, originalOffset: 0 }, `${label} was dropped`, {
+        code: 'COPY_INCOMPLETE',
+      })
+  }
+
   #countStep(writer: TableWriter, record: SinkRecord): Promise<void> | void {
     try {
       if (!this.#core.stopped?.covers(record)) writer.countStep(record)
@@ -266,7 +287,7 @@ export class Session {
     if (record.error !== undefined) return this.#reject(writer, record, record.error)
     try {
       if (await this.#claim(writer, record)) await writer.write(record, neighbours)
-      if (findReadStep(record.headers)?.step === 0) await this.#core.closeRepairedGaps(record)
+      if (readReplacement(record.headers) !== undefined) await this.#noteRead(writer, record)
     } catch (error) {
       if (error instanceof DataError) return this.#reject(writer, record, error)
       if (!(error instanceof PermanentError || error instanceof TableMismatchError)) throw error

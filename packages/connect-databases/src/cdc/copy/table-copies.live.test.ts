@@ -340,6 +340,16 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
         expect(scene.countReads('t')).toBe(1)
       })
 
+      it('finishes a read whose end a task of an earlier release has consumed', async () => {
+        await run(target, 'INSERT INTO t (id) VALUES (-1)')
+        await repair()
+        await stepUntilRead(5)
+        while (scene.stateOf('t')?.state === 'reading') await scene.step({ delivered: false })
+        await scene.startSink()
+        await expectCopy()
+        expect([scene.countReads('t'), scene.worker.gaps]).toEqual([2, []])
+      })
+
       it('reads a partitioned table again only for a partition with rows', async () => {
         await run(
           source,

@@ -12,6 +12,8 @@ import { type DeclaredColumn, type LayoutDifference, targetDdl } from './target-
  */
 export interface TrackedRead extends ReadStep {
   readonly mode: 'merge' | 'swap'
+  /** The offset of a record up to which the read is written. */
+  readonly offset: number
 }
 
 /** The table that the source wants. */
@@ -40,7 +42,7 @@ export class LiveTable {
   readonly name: TableName
   readonly work: TableName
   /** It has one `TrackedRead`. It is filled last and dropped first. */
-  readonly #state: TableName
+  readonly state: TableName
   readonly #spares: readonly [TableName, TableName]
   readonly #database: JdbcDatabase
 
@@ -49,19 +51,25 @@ export class LiveTable {
     const beside = (suffix: string) => ({ ...name, name: `_ottla_${digest}_${suffix}` })
     this.name = name
     this.work = beside('rows')
-    this.#state = beside('read')
+    this.state = beside('read')
     this.#spares = [beside('new'), beside('old')]
     this.#database = database
   }
 
   async loadRead(): Promise<TrackedRead | undefined> {
-    if ((await this.#readColumns(this.#state)).length === 0) return undefined
-    const [[id, mode, step] = []] = await this.#query(`SELECT id, mode, step FROM ${this.#quote(this.#state)}`)
-    return id === undefined ? undefined : { id, mode: mode as TrackedRead['mode'], step: Number(step) }
+    if ((await this.#readColumns(this.state)).length === 0) return undefined
+    const [[id, mode, step, offset] = []] = await this.#query(
+      `SELECT id, mode, step, kafka_offset FROM ${this.#quote(this.state)}`,
+    )
+    return id === undefined
+      ? undefined
+      : { id, mode: mode as TrackedRead['mode'], step: Number(step), offset: Number(offset) }
   }
 
-  async storeStep(step: number): Promise<void> {
-    await (await this.#database.connection()).write([{ sql: `UPDATE ${this.#quote(this.#state)} SET step = ${step}` }])
+  async storeStep(step: number, offset: number): Promise<void> {
+    await (await this.#database.connection()).write([
+      { sql: `UPDATE ${this.#quote(this.state)} SET step = ${step}, kafka_offset = ${offset}` },
+    ])
   }
 
   /** Without an index, each delete by a foreign key would scan the table. */
@@ -92,17 +100,21 @@ export class LiveTable {
   }
 
   /** The read of a new table is not tracked, because it has no old rows to remove. */
-  async beginRead({ id, step }: ReadStep, wanted: WantedTable, isFirst: boolean): Promise<void> {
+  async beginRead(
+    { id, step, offset }: Omit<TrackedRead, 'mode'>,
+    wanted: WantedTable,
+    isFirst: boolean,
+  ): Promise<void> {
     const current = await this.#readColumns(this.name)
     // A copy has no required column outside its key. The constraints of another table could reject the rows.
     if (current.length === 0 || (isFirst && current.some(({ isKey, isRequired }) => isRequired && !isKey)))
       return this.replace(wanted, { keepsColumns: false })
     const mode = (await this.#prepareMerge(await this.#rename(wanted), wanted)) ? 'merge' : 'swap'
-    const state = this.#quote(this.#state)
+    const state = this.#quote(this.state)
     await this.#run([
       ...(mode === 'merge' ? [this.#drop(this.work), wanted.create(this.work, 'key')] : []),
-      `CREATE TABLE ${state} (id VARCHAR(32) PRIMARY KEY, mode VARCHAR(8), step BIGINT)`,
-      `INSERT INTO ${state} VALUES (${[id, mode].map(this.#database.dialect.literal)}, ${step})`,
+      `CREATE TABLE ${state} (id VARCHAR(32) PRIMARY KEY, mode VARCHAR(8), step BIGINT, kafka_offset BIGINT)`,
+      `INSERT INTO ${state} VALUES (${[id, mode].map(this.#database.dialect.literal)}, ${step}, ${offset})`,
     ])
   }
 
@@ -132,7 +144,7 @@ export class LiveTable {
   }
 
   get #cleanUp(): string[] {
-    return [this.#state, this.work, ...this.#spares].map((table) => this.#drop(table))
+    return [this.state, this.work, ...this.#spares].map((table) => this.#drop(table))
   }
 
   /** Creates the wanted table as the work table, applies the renames, and returns the remaining difference. */

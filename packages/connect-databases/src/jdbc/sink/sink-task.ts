@@ -90,7 +90,7 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
-    await this.#findDropped()
+    await this.#checkIdle(records)
     if (records.length === 0) {
       this.#core.waiting.retryDue()
       return this.#core.missing.throwIfOverdue()
@@ -130,9 +130,9 @@ export class JdbcSinkTask implements SinkTask {
   }
 
   /** An outage counts only when there is something to write. */
-  async #findDropped(): Promise<void> {
+  async #checkIdle(batch: readonly SinkRecord[]): Promise<void> {
     try {
-      await this.#copies?.findDropped()
+      await this.#copies?.checkIdle(batch)
     } catch (error) {
       if (!(error instanceof SqlError)) throw error
       this.#context.logger.debug({ error }, 'could not look for dropped tables')

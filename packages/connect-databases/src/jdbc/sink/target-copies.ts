@@ -24,8 +24,9 @@ export interface TargetCopy {
   /** The foreign keys that are known to have an index. */
   readonly indexed: Set<string>
   read: TrackedRead | undefined
-  /** The highest step of `read` that the task has seen. */
+  /** The highest step of `read` that the task has seen, and the offset of its latest record. */
   step: number
+  offset: number
 }
 
 interface Parts {
@@ -39,7 +40,7 @@ interface Parts {
 
 const CHECK_EVERY_MS = 10_000
 const noteOf = (topic: string) => `copy-${topic}`
-const keyOf = ({ originalTopic, topic }: SinkRecord) => `${originalTopic} ${topic}`
+const keyOf = ({ originalTopic, topic }: Pick<SinkRecord, 'originalTopic' | 'topic'>) => `${originalTopic} ${topic}`
 
 /** Follows the reads and migrations of a source with `copy.exact`. Its methods take unwrapped records. */
 export class TargetCopies {
@@ -78,6 +79,7 @@ export class TargetCopies {
     // A tombstone has no number.
     if (copy.read !== undefined && change.source !== undefined)
       copy.step = advanceRead({ id: copy.read.id, step: copy.step }, row.headers)
+    copy.offset = row.originalOffset
     if (change.kind !== 'delete' || !row.headers.some(({ key }) => key === CASCADE_HEADER)) return copy
     const columns = fieldsOf(row, this.#parts.settings).map(({ name }) => this.#parts.database.storedName(name))
     if (copy.indexed.has(columns.join())) return copy
@@ -92,7 +94,7 @@ export class TargetCopies {
     for (const [key, copy] of this.#copies) {
       if (copy.read === undefined || copy.read.step === copy.step || this.#parts.core.stopped?.has(key.split(' ')[0]!))
         continue
-      await copy.table.storeStep(copy.step)
+      await copy.table.storeStep(copy.step, copy.offset)
       copy.read = { ...copy.read, step: copy.step }
     }
   }
@@ -103,7 +105,9 @@ export class TargetCopies {
     const step = this.#parts.merges ? findReadStep(row.headers) : undefined
     if (scope === 'drop') return this.#noteFilled(row, null).then(() => table.drop())
     const wanted = await this.#describe(row, replacement!, source)
-    await (step ? table.beginRead(step, wanted, isFirst) : table.replace(wanted, { keepsColumns: scope === 'rows' }))
+    await (step
+      ? table.beginRead({ ...step, offset: row.originalOffset }, wanted, isFirst)
+      : table.replace(wanted, { keepsColumns: scope === 'rows' }))
     await this.#noteFilled(row, row.topic)
   }
 
@@ -120,25 +124,40 @@ export class TargetCopies {
     return read !== undefined
   }
 
-  /** Stops the topics whose tables are gone. A table without changes would otherwise stay missing. */
-  async findDropped(): Promise<void> {
+  /** Looks for dropped tables and unfinished reads, which no record reveals if the table has no changes. */
+  async checkIdle(batch: readonly SinkRecord[]): Promise<void> {
     const { context, database, core } = this.#parts
     const nowMs = context.platform.clock.monotonicMs()
-    if (nowMs < this.#checkAtMs || this.#filled.size === 0 || core.stopped === undefined) return
+    if (nowMs < this.#checkAtMs || this.#filled.size === 0) return
     this.#checkAtMs = nowMs + CHECK_EVERY_MS
     const connection = await database.connection()
     const counts = new Map<string, number>()
     for (const { name } of await connection.listTables()) counts.set(name, (counts.get(name) ?? 0) + 1)
     for (const [topic, name] of this.#filled) {
       const table = this.#tableOf(name)
+      if (core.stopped?.has(topic)) continue
+      const live = new LiveTable(database, table, topic)
+      const isUnfollowed =
+        counts.has(live.state.name) && !this.#copies.has(keyOf({ originalTopic: topic, topic: name }))
+      if (isUnfollowed && batch.every(({ originalTopic }) => originalTopic !== topic)) await this.#rewind(live, topic)
       // Other schemas may have tables of that name, so only an unchanged count proves that it still exists.
-      if (core.stopped.has(topic) || counts.get(table.name) === (this.#counts.get(table.name) ?? 0)) continue
+      if (core.stopped === undefined || counts.get(table.name) === (this.#counts.get(table.name) ?? 0)) continue
       if ((await connection.describe(table)) !== undefined) continue
       await core.stopped.stop({ originalTopic: topic, originalOffset: 0 }, droppedError(table).message, {
         code: 'COPY_INCOMPLETE',
       })
     }
     this.#counts = counts
+  }
+
+  /** A task of release 0.5 may have consumed the rest of the read, without removing the old rows. */
+  async #rewind(table: LiveTable, topic: string): Promise<void> {
+    const { context } = this.#parts
+    const read = await table.loadRead()
+    if (read === undefined) return
+    const position = { topic, partition: 0, offset: read.offset }
+    for await (const { headers } of context.readAt?.(position, [read.offset]) ?? [])
+      if (findReadStep(headers)?.id === read.id) context.seek([position])
   }
 
   #tableOf(topic: string): TableName {
@@ -159,6 +178,7 @@ export class TargetCopies {
       indexed: new Set<string>(),
       read,
       step: read?.step ?? 0,
+      offset: row.originalOffset,
       mustExist: this.#filled.get(row.originalTopic) === row.topic,
     }
     this.#copies.set(keyOf(row), copy)
