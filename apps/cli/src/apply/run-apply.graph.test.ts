@@ -154,6 +154,7 @@ test("a file has Flink's tables, views and statement sets, and the policy of a s
       'EXECUTE STATEMENT SET BEGIN INSERT INTO fl_Out SELECT id FROM fl_big; END;',
     )
   await apply(job(1))
+  expect((await run('plan', job(1))).err).not.toContain('which the files leave out')
   expect((await apply(job(2))).err).toMatch(/INSERTQUERY_\d+ keeps its plan, although fl_big will change/)
   expect(listDeletions(await apply(file(), ...PRUNE))).toHaveLength(4)
 })

@@ -36,11 +36,12 @@ export async function planRebuild(
 
   const statement =
     definition ?? (parseStatement({ text, position }, { types: (type) => catalog.types.get(type) }) as CreateAs)
-  const overrides = { ...old.settings, ...context.overrides, 'ksql.streams.auto.offset.reset': 'earliest' }
-  // A sample can miss the keys that added partitions have moved.
+  const overrides = { ...old.settings, ...context.overrides }
   const settings = {
     ...context.settings,
     ...overrides,
+    'ksql.streams.auto.offset.reset': 'earliest',
+    // A sample can miss the keys that added partitions have moved.
     [REPARTITION_SETTING]: context.overrides?.[REPARTITION_SETTING] ?? 'always',
   }
   const { query } = await plan({ ...statement, name, position }, text, { ...context, settings, overrides })

@@ -68,9 +68,12 @@ export function compareSettings(
   const { values = [], all = [], error } = settings.get(settingStatementsOf(prelude)) ?? {}
   if (error !== undefined) findings.problem(at, `a SET or UNSET before this statement is invalid: ${error}`)
   if (query === undefined || error !== undefined) return
-  // The server gives each new query of Flink's dialect this setting.
+  // The server gives each new query of Flink's dialect these settings.
   const isImplied = (name: string) =>
-    query.overriddenProperties['ksql.dialect'] === 'flink' && query.overriddenProperties[name] === 'exactly_once_v2'
+    query.overriddenProperties['ksql.dialect'] === 'flink' &&
+    ['ksql.streams.processing.guarantee=exactly_once_v2', 'ksql.streams.event.time.header=all'].includes(
+      `${name}=${query.overriddenProperties[name]}`,
+    )
   const leftovers = Object.keys(query.overriddenProperties)
     .filter((name) => !isImplied(name))
     .filter(
