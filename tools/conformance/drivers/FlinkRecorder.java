@@ -42,6 +42,11 @@ public class FlinkRecorder {
     TableEnvironment tables = TableEnvironment.create(settings);
     List<Object> rows = new ArrayList<>();
     for (String statement : statements) {
+      // Only Flink's shell knows SET.
+      if (statement.startsWith("SET '")) {
+        tables.getConfig().set(statement.split("'")[1], statement.split("'")[3]);
+        continue;
+      }
       TableResult result = tables.executeSql(statement);
       if (statement.matches("(?is)\\s*(SELECT|WITH|\\().*")) {
         rows.clear();
@@ -61,6 +66,7 @@ public class FlinkRecorder {
     if (value instanceof LocalDate date) return date.toEpochDay() * 86_400_000;
     if (value instanceof LocalTime time) return time.toNanoOfDay() / 1_000_000;
     if (value instanceof BigDecimal decimal) return decimal.toPlainString();
+    if (value instanceof Double number && !Double.isFinite(number)) return number.toString();
     List<Object> list = new ArrayList<>();
     if (value instanceof Row row) for (int index = 0; index < row.getArity(); index++) list.add(convert(row.getField(index)));
     else if (value instanceof Object[] array) for (Object element : array) list.add(convert(element));

@@ -73,6 +73,7 @@ export const SLICES_VERSION = 8
 export const NEWEST_VERSION = 9
 export const DEFAULTS_SETTING = 'ksql.defaults'
 export const TIME_HEADER_SETTING = 'ksql.streams.event.time.header'
+export const TIME_ZONE_SETTING = 'ksql.table.local-time-zone'
 export const FAIL_ON_ROW_SETTING = 'ksql.fail.on.processing.error'
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
@@ -94,8 +95,14 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   const query = 'query' in change ? change.query : undefined
+  if (change.kind === 'putSource' && hasNewDeclaration(change.source)) return NEWEST_VERSION
   if (query?.rebuild) return NEWEST_VERSION
-  if (query && [DEFAULTS_SETTING, FAIL_ON_ROW_SETTING, TIME_HEADER_SETTING].some((name) => name in query.settings))
+  if (
+    query &&
+    [DEFAULTS_SETTING, FAIL_ON_ROW_SETTING, TIME_HEADER_SETTING, TIME_ZONE_SETTING].some(
+      (name) => name in query.settings,
+    )
+  )
     return NEWEST_VERSION
   if (query && listSteps(query.plan.step).some((step) => step.kind === 'aggregate' && step.isSliced))
     return SLICES_VERSION
@@ -114,6 +121,10 @@ function usesFlinkDialect(change: CatalogChange): boolean {
   if (change.kind === 'putView' || change.kind === 'dropView') return true
   if (change.kind === 'putQuery') return isFlinkPlan(change.query.plan.step)
   return change.kind === 'putSource' && change.source.declaration !== undefined
+}
+
+function hasNewDeclaration({ declaration, keyFormat, valueFormat }: Source): boolean {
+  return (declaration?.zone ?? keyFormat.badFields ?? valueFormat.badFields) !== undefined
 }
 
 function hasNewTypes({ valueFormat, columns }: Source): boolean {

@@ -195,7 +195,13 @@ export type Step =
     })
   // `close` aggregates the rows of each time and partition, and emits one row for them, with the layout of `aggregate`.
   // With `windows` instead of a timing, a row belongs to the windows in which it arrives, and the wall clock closes them.
-  | (Partitioned & Aggregates & { readonly kind: 'close'; readonly timing?: Timing; readonly windows?: ClockWindows })
+  | (Partitioned &
+      Aggregates & {
+        readonly kind: 'close'
+        readonly timing?: Timing
+        readonly windows?: ClockWindows
+        readonly zone?: string | undefined
+      })
   // `over` appends the aggregates of each row's frame. Without a timing, the rows are in the order of their arrival.
   | (Partitioned & Aggregates & { readonly kind: 'over'; readonly timing?: Timing | undefined; readonly frame: Frame })
   // `firstSeen` appends, for each of `values`, whether it is new in its partition. A timing limits that to one time.

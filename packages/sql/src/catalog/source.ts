@@ -43,6 +43,8 @@ export interface Declaration {
   /** The column of WATERMARK FOR, and how far the watermark is behind it. */
   readonly watermark?: { readonly column: string; readonly delayMs: number } | undefined
   readonly startup?: Startup | undefined
+  /** The time zone of the columns' expressions, unless it is UTC. */
+  readonly zone?: string | undefined
 }
 
 /** A query with a name. It is parsed and planned again for each statement that uses it. */
@@ -97,4 +99,9 @@ export function formatColumns(columns: readonly Column[]): string {
 function formatRole({ role, headerKey }: Column): string {
   if (role === 'header') return headerKey === undefined ? ' HEADERS' : ` HEADER('${headerKey}')`
   return role === 'key' ? ' KEY' : ''
+}
+
+/** Returns whether a record of a source can be a JSON array of rows. */
+export function hasRowBatches({ type, valueFormat }: Source): boolean {
+  return type === 'STREAM' && valueFormat.name === 'JSON' && valueFormat.badFields !== undefined
 }

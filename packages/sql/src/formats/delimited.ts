@@ -7,7 +7,7 @@ import type { RowCodec } from './row-codec.ts'
 import { parseScalar } from './scalar-text.ts'
 
 /** Creates the codec of the format DELIMITED, which stores a row as one line of CSV. */
-export function createDelimitedCodec(columns: readonly Field[], delimiter = ','): RowCodec {
+export function createDelimitedCodec(columns: readonly Field[], delimiter = ',', allowsShortLines = false): RowCodec {
   return {
     serialize(row) {
       let line = ''
@@ -22,6 +22,8 @@ export function createDelimitedCodec(columns: readonly Field[], delimiter = ',')
     },
     deserialize(bytes) {
       const fields: Value[] = splitLine(bufferOf(bytes).toString(), delimiter)
+      const { length } = fields
+      if (allowsShortLines) while (fields.length < columns.length) fields.push(null)
       if (fields.length !== columns.length) {
         const names = columns.map(({ name }) => name).join(', ')
         throw new ColumnError(
@@ -30,7 +32,7 @@ export function createDelimitedCodec(columns: readonly Field[], delimiter = ',')
       }
       let index = 0
       try {
-        for (; index < fields.length; index++) fields[index] = parseField(fields[index] as string, columns[index]!.type)
+        for (; index < length; index++) fields[index] = parseField(fields[index] as string, columns[index]!.type)
       } catch (error) {
         throw ColumnError.within(error, { field: columns[index]!.name })
       }

@@ -1,12 +1,18 @@
 /** Flink's JSON and CSV formats write times as strings, round the decimals that they read, and order a key as it is declared. */
+
 import { lossIn } from '@ottla/connect-data'
+import { type Json, stringifyJson } from '@ottla/java-compat/json'
+import { bufferOf } from '@ottla/platform'
 import { type DecimalType, fitDecimal, toDecimal } from '../types/decimal-math.ts'
 import { digitsOf, formatSqlTime, parseSqlTime } from '../types/sql-text.ts'
 import { type Field, type SqlType, STRING } from '../types/sql-type.ts'
 import type { MapValue, Row, Value } from '../types/value.ts'
 import { isTimeType } from '../types/widening.ts'
 import { ColumnError } from './column-error.ts'
+import { readField } from './flink-fields.ts'
+import { parseRecord } from './json/json-codec.ts'
 import type { RecordPart } from './record-part.ts'
+import { RowBatch } from './row-batch.ts'
 import type { RowCodec } from './row-codec.ts'
 
 type Convert = (value: never) => Value
@@ -17,6 +23,7 @@ type CreateCodec = (columns: readonly Field[]) => RowCodec
 
 export function createFlinkCodec(part: RecordPart, create: CreateCodec): RowCodec {
   const { order } = part.format
+  if (part.takesBatches) return withBatches(withTextTimes(part, create))
   if (order === undefined) return withTextTimes(part, create)
   const columns = part.columns.toSorted((a, b) => order.indexOf(a.name) - order.indexOf(b.name))
   const codec = withTextTimes({ ...part, columns }, create)
@@ -31,11 +38,34 @@ export function createFlinkCodec(part: RecordPart, create: CreateCodec): RowCode
   }
 }
 
+const OPENING_BRACKET = 0x5b
+const SPACE = 0x20
+
+/** Reads each element of a JSON array as a row. */
+function withBatches(codec: RowCodec): RowCodec {
+  return {
+    serialize: (row) => codec.serialize(row),
+    ...(codec.deserializeAt && { deserializeAt: codec.deserializeAt.bind(codec) }),
+    deserialize(bytes) {
+      let start = 0
+      while (bytes[start]! <= SPACE) start++
+      if (bytes[start] !== OPENING_BRACKET) return codec.deserialize(bytes)
+      const rows = (parseRecord(bufferOf(bytes)) as Json[]).map((json) =>
+        codec.deserialize(Buffer.from(stringifyJson(json, ({ text }) => text))),
+      )
+      return Object.assign(new RowBatch(), { rows: rows.filter((row) => row !== null) })
+    },
+  }
+}
+
 /** Wraps the codecs that `create` returns for columns in which strings take the place of times. */
 function withTextTimes(part: RecordPart, create: CreateCodec): RowCodec {
   const { columns, format, onLoss } = part
   const verbatim = columns.map(keepText)
   const reading = mapFields(verbatim, (type, name) => {
+    const read = format.badFields && ((text: string) => readField(text, type, name, part))
+    const isFromText = type.kind === 'DECIMAL' || (format.name === 'DELIMITED' && type.kind !== 'STRING')
+    if (read && isFromText && !isTimeType(type)) return read
     if (type.kind === 'DECIMAL') return (text: string) => fitDecimal(toDecimal(text), type as DecimalType, 'half-up')
     if (!isTimeType(type)) return undefined
     return (text: string) => {
@@ -43,7 +73,7 @@ function withTextTimes(part: RecordPart, create: CreateCodec): RowCodec {
         onLoss?.(
           lossIn(name, 'PRECISION_LOST', 'a TIMESTAMP holds only milliseconds', 'Declare a STRING to keep all digits'),
         )
-      return parseSqlTime(text, type)
+      return read ? read(text) : parseSqlTime(text, type)
     }
   })
   const writing = mapFields(columns, (type) => {
@@ -56,7 +86,10 @@ function withTextTimes(part: RecordPart, create: CreateCodec): RowCodec {
       return (format.times === 'ISO-8601' ? text.replace(' ', 'T') : text) + zone
     }
   })
-  const [reader, writer] = [create(reading?.[0] ?? verbatim), create(writing?.[0] ?? columns)]
+  const [reader, writer] = [
+    create((format.badFields ? reading?.[0].map(keepText) : reading?.[0]) ?? verbatim),
+    create(writing?.[0] ?? columns),
+  ]
   if (reading === undefined) return reader
   return {
     serialize: (row) => writer.serialize(writing ? writing[1](row) : row),

@@ -15,6 +15,8 @@ export interface Format {
   readonly isExact?: true | undefined
   /** The notation of times in Flink's JSON and CSV. Without it, they are numbers. */
   readonly times?: 'SQL' | 'ISO-8601' | undefined
+  /** Set if text is read by Flink's rules. It says whether a field that cannot be read fails its record. */
+  readonly badFields?: 'fail' | 'null' | undefined
   /** The order in which Flink's JSON and CSV have the columns of a key. */
   readonly order?: readonly string[] | undefined
   /**
@@ -33,6 +35,8 @@ export interface RecordPart {
   readonly onLoss?: OnLoss | undefined
   /** Whether the key identifies a row, so that all of its fields need columns. */
   readonly isPrimaryKey?: boolean
+  /** Whether the reader accepts a `RowBatch`. */
+  readonly takesBatches?: boolean
   /** Whether a value in a field without a column is a loss. */
   readonly copiesAll?: boolean
   /** The positions of the columns that the query does not read. */

@@ -2,6 +2,7 @@ import type { Serde } from '@ottla/client'
 import type { RegistryClient } from '@ottla/serdes'
 import type { Row } from '../types/value.ts'
 import { createDelimitedCodec } from './delimited.ts'
+import { createJsonCoercion } from './flink-fields.ts'
 import { createFlinkCodec } from './flink-text.ts'
 import { isUnwrapped } from './formats.ts'
 import { JsonCodec } from './json/json-codec.ts'
@@ -34,9 +35,15 @@ export function createRowSerde(
     case 'KAFKA':
       return toSerde(createKafkaCodec(columns[0]!))
     case 'DELIMITED':
-      return toTextSerde((written) => createDelimitedCodec(written, format.delimiter))
+      return toTextSerde((written) => createDelimitedCodec(written, format.delimiter, format.badFields === 'null'))
     case 'JSON':
-      return toTextSerde((written) => new JsonCodec(written, isUnwrapped(part), unused, part))
+      return toTextSerde(
+        (written) =>
+          new JsonCodec(written, isUnwrapped(part), unused, {
+            ...part,
+            coerce: format.badFields && createJsonCoercion(format),
+          }),
+      )
     case 'PROTOBUF_NOSR':
       return loadLazily(async () =>
         toSerde((await import('./schemas/protobuf.ts')).createProtobufCodec({ ...part, unused })),

@@ -1,5 +1,5 @@
 import { DEFAULTS_SETTING, type PersistentQuery } from '../catalog/command.ts'
-import type { QueryPlan, Step } from '../catalog/query-plan.ts'
+import { listSteps, type QueryPlan, type Step } from '../catalog/query-plan.ts'
 import { type Column, formatColumns, type Source } from '../catalog/source.ts'
 import { allFieldsOf } from '../catalog/source-row.ts'
 import { hasUnreliableOldRows, skipRowSteps } from '../catalog/volatility.ts'
@@ -54,7 +54,10 @@ export function planCreateAs(
       properties,
       context.catalog.sources.get(name)?.topic ?? (context.settings['ksql.output.topic.name.prefix'] ?? '') + name,
     ),
-    keyFormat: completeFormat('key', keyFormat, columnsOf('key'), name, properties, context),
+    keyFormat: {
+      ...completeFormat('key', keyFormat, columnsOf('key'), name, properties, context),
+      ...(keepsWrappedKey(result, keyFormat, name, context) && { isWrapped: true }),
+    },
     valueFormat: completeFormat(
       'value',
       readFormat('value', properties, leftmost.valueFormat, context),
@@ -78,6 +81,22 @@ export function planCreateAs(
     result.leftmost,
     planning,
     false,
+  )
+}
+
+/** The key of a table from Flink's dialect can be null. Unwrapped, that is a record without a key, which a compacted topic rejects. */
+function keepsWrappedKey(
+  { type, leftmost, step }: Result,
+  format: Format,
+  name: string,
+  { catalog, tolerate }: PlanContext,
+): boolean {
+  const old = catalog.sources.get(name)
+  if (old !== undefined) return old.keyFormat.name === format.name && old.keyFormat.isWrapped === true
+  const isCopy =
+    type === 'TABLE' && leftmost.type === 'TABLE' && !listSteps(step).some(({ kind }) => kind === 'aggregate')
+  return (
+    isCopy && tolerate === undefined && leftmost.keyFormat.name === format.name && leftmost.keyFormat.isWrapped === true
   )
 }
 

@@ -31,8 +31,8 @@ it.each([
   ['ms', 0],
 ])('takes the time from the column %s', async (column, time) => {
   const { decode } = await start(column)
-  expect(decode('7', '{"MS":0}')).toEqual([time, 2, 3, null, null, 7, 0])
-  expect(decode('7', null)).toBeUndefined()
+  expect(decode('7', '{"MS":0}')).toEqual([[time, 2, 3, null, null, 7, 0]])
+  expect(decode('7', null)).toEqual([])
 })
 
 it.each([
@@ -43,7 +43,7 @@ it.each([
 ])('skips or rejects a record without a valid time in %s if MS is %s', async (column, ms, problem) => {
   const message = `The TIMESTAMP column ${column} of X has no valid time: ${problem}`
   const { decode, errors } = await start(column)
-  expect(decode(null, `{"MS":${ms}}`)).toBeUndefined()
+  expect(decode(null, `{"MS":${ms}}`)).toEqual([])
   expect(errors).toEqual([[message, [ms]]])
   const strict = await start(column, { 'ksql.timestamp.throw.on.invalid': 'true' })
   expect(() => strict.decode(null, `{"MS":${ms}}`)).toThrow(message)

@@ -3,8 +3,9 @@ import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '@ottla/streams'
 import { takeEventTime } from '@ottla/streams/internal/time-header'
-import { recordPartOf, type Source } from '../catalog/source.ts'
+import { hasRowBatches, recordPartOf, type Source } from '../catalog/source.ts'
 import { allFieldsOf } from '../catalog/source-row.ts'
+import { listRows } from '../formats/row-batch.ts'
 import { createRowSerde } from '../formats/row-serde.ts'
 import type { Row } from '../types/value.ts'
 import type { RunEnvironment } from './environment.ts'
@@ -46,7 +47,7 @@ export function createTopicSerdes(
   return {
     key: markKeyErrors(withWindow(createRowSerde(key, source.topic, registry), source.window)),
     value: createRowSerde(
-      { ...recordPartOf(source, 'value'), onLoss, copiesAll },
+      { ...recordPartOf(source, 'value'), onLoss, copiesAll, takesBatches: hasRowBatches(source) },
       source.topic,
       registry,
       unusedValues,
@@ -72,14 +73,14 @@ function markKeyErrors(serde: Serde<RecordKey>): Serde<RecordKey> {
 }
 
 /**
- * Creates a function that converts a record to the full row of its source. The function returns undefined for a record
+ * Creates a function that converts a record to the full rows of its source. The function returns none for a record
  * without a value or a valid time, and throws for one that cannot be deserialized. It returns a promise only while a
  * schema is being fetched.
  */
 export function createRecordDecoder(
   source: Source,
   environment: RunEnvironment,
-): (record: RawRecord) => MaybePromise<Row | undefined> {
+): (record: RawRecord) => MaybePromise<Row[]> {
   const serdes = createTopicSerdes(source, environment.registry)
   const readTimestamp = createTimestampReader(source, environment)
   const readRow = createRowReader(source, allFieldsOf(source))
@@ -90,11 +91,13 @@ export function createRecordDecoder(
   const finish = (record: RawRecord, key: RecordKey, value: Row) => {
     const headers = [...record.headers]
     const recordTime = takeEventTime(headers) ?? record.timestamp
-    const timestamp = readTimestamp?.(key, value, recordTime) ?? recordTime
-    return timestamp < 0 ? undefined : readRow({ key, value, timestamp, headers }, { recordMetadata: record })
+    return listRows(value).flatMap((row) => {
+      const timestamp = readTimestamp?.(key, row, recordTime) ?? recordTime
+      return timestamp < 0 ? [] : [readRow({ key, value: row, timestamp, headers }, { recordMetadata: record })]
+    })
   }
   const withValue = (record: RawRecord, value: Row | null) => {
-    if (value === null) return undefined
+    if (value === null) return []
     const key = record.key === null ? null : serdes.key.deserialize(record.key, keyContext, record.headers)
     return key instanceof Promise ? key.then((ready) => finish(record, ready, value)) : finish(record, key, value)
   }

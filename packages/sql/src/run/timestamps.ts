@@ -1,6 +1,7 @@
 import { isStoredIn, type Source } from '../catalog/source.ts'
 import { type BoundExpression, listSlots, mapSlots } from '../expressions/bound.ts'
 import { compileStrict } from '../expressions/compile.ts'
+import { RowBatch } from '../formats/row-batch.ts'
 import { createTimestampParser } from '../functions/time-patterns.ts'
 import { readFlag } from '../plan/context.ts'
 import type { Row } from '../types/value.ts'
@@ -30,7 +31,9 @@ export function createTimestampReader(source: Source, environment: RunEnvironmen
   const pattern = source.timestamp?.format
   const parse = pattern === undefined ? undefined : createTimestampParser(pattern)
   const isFatal = readFlag(environment.settings, 'ksql.timestamp.throw.on.invalid') === true
-  return (key, value, recordTimestamp) => {
+  const read: TimestampReader = (key, value, recordTimestamp) => {
+    if (value instanceof RowBatch)
+      return value.rows.reduce((newest: number, one) => Math.max(newest, read(key, one, recordTimestamp)), -1)
     const row = part === 'key' ? keyColumnsOf(key) : value
     // A tombstone has no columns to take a time from, and skipping it would leave its row in the table.
     if (row === null && part === 'value') return recordTimestamp
@@ -49,6 +52,7 @@ export function createTimestampReader(source: Source, environment: RunEnvironmen
       return -1
     }
   }
+  return read
 }
 
 function compileComputed(source: Source, expression: BoundExpression, environment: RunEnvironment) {

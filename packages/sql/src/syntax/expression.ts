@@ -51,7 +51,7 @@ export type Expression = {
       readonly escape?: string | undefined
     }
   | { readonly kind: 'case'; readonly branches: readonly CaseBranch[]; readonly otherwise?: Expression | undefined }
-  | { readonly kind: 'cast'; readonly operand: Expression; readonly type: SqlType }
+  | { readonly kind: 'cast'; readonly isTry?: true; readonly operand: Expression; readonly type: SqlType }
   | { readonly kind: 'array'; readonly elements: readonly Expression[] }
   | { readonly kind: 'map'; readonly entries: readonly { readonly key: Expression; readonly value: Expression }[] }
   | { readonly kind: 'struct'; readonly fields: readonly { readonly name: string; readonly value: Expression }[] }

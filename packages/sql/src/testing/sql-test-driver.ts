@@ -7,6 +7,7 @@ import { recordPartOf, type Source } from '../catalog/source.ts'
 import { createInsertEncoder, type InsertRecord } from '../engine/insert.ts'
 import { preparePushQuery } from '../engine/prepare.ts'
 import { SqlError } from '../errors.ts'
+import { listRows } from '../formats/row-batch.ts'
 import { createExporter, createImporter } from '../functions/user/values.ts'
 import { planFlinkValues } from '../plan/flink/sinks.ts'
 import { requireInsertColumn } from '../plan/insert-values.ts'
@@ -167,12 +168,13 @@ export class SqlTestDriver {
       const value =
         record.value && (await serdes.value.deserialize(record.value, { topic, part: 'value' }, record.headers))
       const keyColumns = keyColumnsOf(key)
-      records.push({
-        key: keyColumns && toKey!(keyColumns),
-        value: value && toValue!(value),
-        timestamp: record.timestamp,
-        ...(key instanceof Windowed && { window: { startMs: key.window.startMs, endMs: key.window.endMs } }),
-      })
+      for (const row of value ? listRows(value) : [null])
+        records.push({
+          key: keyColumns && toKey!(keyColumns),
+          value: row && toValue!(row),
+          timestamp: record.timestamp,
+          ...(key instanceof Windowed && { window: { startMs: key.window.startMs, endMs: key.window.endMs } }),
+        })
     }
     this.#readPositions.set(name, this.#log.length)
     return records
@@ -224,11 +226,11 @@ export class SqlTestDriver {
       const decode = createRecordDecoder(plan.source, environment)
       for (const [offset, record] of this.recordsOf(plan.source.topic).entries()) {
         if (offset < bounds.offset.min || record.timestamp < bounds.timestamp.min) continue
-        const row = await (async () => decode({ ...record, partition: 0, offset }))().catch((error: Error) => {
+        const decoded = await (async () => decode({ ...record, partition: 0, offset }))().catch((error: Error) => {
           environment.onError(error, [])
-          return undefined
+          return []
         })
-        if (row !== undefined) rows.push(...evaluator.add(row))
+        for (const row of decoded) rows.push(...evaluator.add(row))
       }
     }
     return rows.concat(evaluator.finish())

@@ -37,7 +37,8 @@ export class TestWatermark {
       const source = this.#sources.get(record.topic)
       if (source === undefined) return
       const [read] = await Promise.allSettled([(async () => source.decode({ ...record, partition: 0, offset: 0 }))()])
-      if (read.status === 'fulfilled') source.timeMs = Math.max(source.timeMs, (read.value?.[ROWTIME] as number) ?? -1)
+      if (read.status === 'fulfilled')
+        for (const row of read.value) source.timeMs = Math.max(source.timeMs, row[ROWTIME] as number)
     }
     const timeMs = Math.min(...Array.from(this.#sources.values(), (one) => one.timeMs))
     if (timeMs > this.#timeMs) await driver.advanceWatermark(timeMs)

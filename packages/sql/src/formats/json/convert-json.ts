@@ -20,6 +20,8 @@ export interface Listeners {
   readonly onLoss?: OnLoss | undefined
   /** Whether a property without a column is a loss. */
   readonly reportsOthers?: boolean
+  /** Replaces ksqlDB's coercions, unless it returns undefined. */
+  readonly coerce?: ((json: Json, type: SqlType) => Value | undefined) | undefined
 }
 
 const toInteger = planConversion(scalarTypes.number, scalarTypes.int32)
@@ -35,6 +37,8 @@ interface Options extends Listeners {
 /** Converts a JSON value to a SQL type with ksqlDB's coercions, or throws a `ColumnError`. */
 export function convertJson(json: Json, type: SqlType, options: Options = {}, path = ''): Value {
   if (json === null) return null
+  const coerced = options.coerce?.(json, type)
+  if (coerced !== undefined) return coerced
   if (Array.isArray(json) && 'isVerbatim' in type) return stringifyJson(json, formatFraction)
   if (type.kind === 'STRING')
     return options.keepsJson && jsonRoleOf(type) ? stringifyJson(json, ({ text }) => text) : convertToString(json)

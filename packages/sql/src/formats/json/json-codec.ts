@@ -1,3 +1,4 @@
+import { lossIn } from '@ottla/connect-data'
 import { InvalidJsonError, type Json, JsonReader } from '@ottla/java-compat/json'
 import { bufferOf } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
@@ -15,11 +16,14 @@ import { JsonWriter } from './json-writer.ts'
 const scanner = new JsonScanner()
 const writer = new JsonWriter()
 
+const ENVELOPE_START = [...Buffer.from('{"schema":')]
+
 /** The codec of the format JSON. A row is an object, or the bare value of its only column if it is unwrapped. */
 export class JsonCodec implements RowCodec {
   readonly #shape: JsonShape
   readonly #bareColumn: Field | undefined
   readonly #options: Listeners
+  #mayMeetEnvelope: boolean
 
   constructor(
     columns: readonly Field[],
@@ -29,7 +33,12 @@ export class JsonCodec implements RowCodec {
   ) {
     const isUsed = ({ subject }: Gap) => !unused.some((index) => subject.split('.')[0] === columns[index]!.name)
     const { onLoss: given, reportsOthers = false } = listeners
-    this.#options = { reportsOthers, onLoss: given && ((loss) => void (isUsed(loss) && given(loss))) }
+    this.#options = {
+      reportsOthers,
+      coerce: listeners.coerce,
+      onLoss: given && ((loss) => void (isUsed(loss) && given(loss))),
+    }
+    this.#mayMeetEnvelope = !columns.some(({ name }) => /^(schema|payload)$/i.test(name))
     this.#bareColumn = isUnwrapped ? columns[0] : undefined
     this.#shape = new JsonShape(this.#bareColumn?.type ?? structType(columns), this.#options, this.#bareColumn?.name)
     if (!isUnwrapped) for (const index of unused) this.#shape.children[index]!.isUnused = true
@@ -68,7 +77,30 @@ export class JsonCodec implements RowCodec {
   read(bytes: Uint8Array, start: number): Value[] | null {
     let value = scanner.scan(bytes, start, this.#shape)
     if (value === undefined) value = this.#parse(bufferOf(bytes).subarray(start))
+    if (this.#bareColumn === undefined && (value as Row | null)?.[0] === null) this.#checkEnvelope(bytes, start)
     return this.#bareColumn === undefined || value === null ? (value as Value[] | null) : [value]
+  }
+
+  /** Connect's default JSON is valid, but has none of the columns, so a filter or a join would have no results. */
+  #checkEnvelope(bytes: Uint8Array, start: number): void {
+    const { onLoss } = this.#options
+    if (
+      onLoss === undefined ||
+      !this.#mayMeetEnvelope ||
+      !ENVELOPE_START.every((byte, index) => bytes[start + index] === byte)
+    )
+      return
+    const json = parseRecord(bufferOf(bytes).subarray(start))
+    if (!(json instanceof Map && json.size === 2 && json.has('payload'))) return
+    onLoss(
+      lossIn(
+        'payload',
+        'FIELD_DROPPED',
+        "all columns are null, because the records have Connect's envelope of schema and payload",
+        'Declare the columns as the fields of one column payload, or give the connector value.converter.schemas.enable=false and key.converter.schemas.enable=false',
+      ),
+    )
+    this.#mayMeetEnvelope = false
   }
 
   #parse(bytes: Buffer): Value {

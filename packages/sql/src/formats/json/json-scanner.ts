@@ -2,7 +2,6 @@ import { JsonNumber, parseJson } from '@ottla/java-compat/json'
 import * as Byte from '@ottla/java-compat/json-core'
 import { EXACT_DIGITS, JsonCursor, JsonToken, POWERS_OF_TEN } from '@ottla/java-compat/json-core'
 import { SqlDecimal } from '../../types/decimal.ts'
-import type { SqlType } from '../../types/sql-type.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
 import { convertJson, reportOther } from './convert-json.ts'
 import * as Kind from './json-kind.ts'
@@ -127,16 +126,17 @@ function readValue(cursor: JsonCursor, shape: JsonShape): Value {
     const literal = cursor.readLiteral()
     check(literal !== undefined)
     if (literal === null || kind === Kind.BOOLEAN) return literal
-    return convertJson(literal, shape.type)
+    return convertJson(literal, shape.type, shape.listeners)
   }
-  return coerce(cursor, shape.type)
+  return coerce(cursor, shape)
 }
 
-function coerce(cursor: JsonCursor, type: SqlType): Value {
-  if (cursor.peek() === Byte.QUOTE) return convertJson(readString(cursor), type)
+function coerce(cursor: JsonCursor, { type, listeners }: JsonShape): Value {
+  const options = { coerce: listeners.coerce }
+  if (cursor.peek() === Byte.QUOTE) return convertJson(readString(cursor), type, options)
   const start = cursor.position
   skipValue(cursor)
-  return convertJson(parseJson(cursor.bytes.toString('utf8', start, cursor.position)), type)
+  return convertJson(parseJson(cursor.bytes.toString('utf8', start, cursor.position)), type, options)
 }
 
 function readStruct(cursor: JsonCursor, shape: JsonShape): Value[] {
@@ -245,7 +245,8 @@ function readNumber(cursor: JsonCursor, shape: JsonShape): Value {
     if (scale > 0 && digitCount <= DOUBLE_DIGITS_MAX) return Number(cursor.sliceAscii(start, position)) + 0
   } else if (kind === Kind.BIGINT && scale === 0 && integerDigits <= 19) {
     if (shape.isUnused && Math.abs(digits) < 9e18) return null
-    return Number.isSafeInteger(digits) ? digits : toBigintValue(BigInt(cursor.sliceAscii(start, position)))
+    if (shape.listeners.coerce === undefined || Math.abs(digits) < 9e18)
+      return Number.isSafeInteger(digits) ? digits : toBigintValue(BigInt(cursor.sliceAscii(start, position)))
   }
   return coerceNumber(cursor.sliceAscii(start, position), shape)
 }

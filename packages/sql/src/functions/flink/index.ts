@@ -1,6 +1,7 @@
 import type { FunctionDefinition } from '../definition.ts'
 import { FLINK_AGGREGATES } from './aggregates.ts'
 import { FLINK_NUMBER_FUNCTIONS } from './numbers.ts'
+import { FLINK_PARSING_FUNCTIONS } from './parsing.ts'
 import { FLINK_STRING_FUNCTIONS } from './strings.ts'
 import { FLINK_TIME_FUNCTIONS } from './times.ts'
 
@@ -12,5 +13,6 @@ export const FLINK_FUNCTIONS: readonly FunctionDefinition[] = [
   ...FLINK_TIME_FUNCTIONS,
   ...FLINK_STRING_FUNCTIONS,
   ...FLINK_NUMBER_FUNCTIONS,
+  ...FLINK_PARSING_FUNCTIONS,
   ...FLINK_AGGREGATES,
 ].map((definition) => ({ ...definition, name: FLINK_PREFIX + definition.name }))

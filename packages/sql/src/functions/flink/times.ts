@@ -11,7 +11,7 @@ import { type FunctionDefinition, type Implementation, type ScalarOverload, scal
 import { cacheByText } from '../text-cache.ts'
 import { parseWith, patternMismatch } from '../time-patterns.ts'
 
-const DEFAULT_PATTERN = 'yyyy-MM-dd HH:mm:ss'
+export const DEFAULT_PATTERN = 'yyyy-MM-dd HH:mm:ss'
 
 const dayOf = (timeMs: number) => Math.floor(timeMs / DAY_MS)
 const dateOf = (timeMs: number) => fromEpochDay(dayOf(timeMs), 'iso')
@@ -84,8 +84,20 @@ function withUnit(parameters: string, returns: string, create: (unit: string) =>
   }
 }
 
-function createFormats(): (pattern: string) => SimpleDateFormat {
-  return cacheByText((pattern) => new SimpleDateFormat(pattern))
+export function createFormats(zoneId: unknown = 'UTC'): (pattern: string) => SimpleDateFormat {
+  const zone = TimeZone.of(zoneId as string)
+  return cacheByText((pattern) => new SimpleDateFormat(pattern, { zone }))
+}
+
+/** Like Flink, this rounds an instant with the offset that it has itself, even if the clocks change in between. */
+function rounding(round: (unit: string, timeMs: number) => number): ScalarOverload {
+  return withUnit('time TIMESTAMP, zone STRING?', 'TIMESTAMP', (unit) => {
+    const findZone = createZoneFinder()
+    return (timeMs: number, zone?: string) => {
+      const offsetMs = zone === undefined ? 0 : findZone(zone).offsetAt(timeMs)
+      return round(unit, timeMs + offsetMs) - offsetMs
+    }
+  })
 }
 
 /** Returns the start and the end of each window that has a time. */
@@ -134,15 +146,11 @@ export const FLINK_TIME_FUNCTIONS: readonly FunctionDefinition[] = [
     'Returns a field of a time.',
     ...['TIMESTAMP', 'TIME'].map((type) => withUnit(`time ${type}`, 'BIGINT', (unit) => FIELDS[unit]!)),
   ),
-  scalar(
-    'FLOOR',
-    'Rounds a time down to a unit.',
-    withUnit('time TIMESTAMP', 'TIMESTAMP', (unit) => (timeMs: number) => floorTo(unit, timeMs)),
-  ),
+  scalar('FLOOR', 'Rounds a time down to a unit.', rounding(floorTo)),
   scalar(
     'CEIL',
     'Rounds a time up to a unit.',
-    withUnit('time TIMESTAMP', 'TIMESTAMP', (unit) => (timeMs: number) => addUnits(unit, 1, floorTo(unit, timeMs - 1))),
+    rounding((unit, timeMs) => addUnits(unit, 1, floorTo(unit, timeMs - 1))),
   ),
   scalar(
     'TIME_TO_STRING',
@@ -176,6 +184,23 @@ export const FLINK_TIME_FUNCTIONS: readonly FunctionDefinition[] = [
       },
     },
   ),
+  scalar('TO_LOCAL', "Returns the time on a zone's clocks.", {
+    parameters: 'instant TIMESTAMP, CONST zone STRING',
+    returns: 'TIMESTAMP',
+    create({ constants: [id] }) {
+      const zone = TimeZone.of(id as string)
+      return (timeMs: number) => zone.toLocal(timeMs)
+    },
+  }),
+  scalar('TO_INSTANT', "Returns the instant at which a zone's clocks show a time.", {
+    parameters: 'time TIMESTAMP, CONST zone STRING, overlap STRING',
+    returns: 'TIMESTAMP',
+    resultType: () => ({ kind: 'TIMESTAMP', isInstant: true }),
+    create({ constants: [id] }) {
+      const zone = TimeZone.of(id as string)
+      return (timeMs: number, overlap: 'earlier' | 'later') => zone.toInstant(timeMs, overlap)
+    },
+  }),
   scalar('TO_TIMESTAMP_LTZ', 'Converts the seconds or milliseconds since 1970 to a timestamp.', {
     parameters: 'count DOUBLE, CONST precision INT?',
     returns: 'TIMESTAMP',
@@ -189,10 +214,10 @@ export const FLINK_TIME_FUNCTIONS: readonly FunctionDefinition[] = [
         checkTimestamp(Math.trunc(precision === 0 ? count * 1000 : count)),
   }),
   scalar('FROM_UNIXTIME', 'Formats the seconds since 1970.', {
-    parameters: 'seconds BIGINT, pattern STRING?',
+    parameters: 'seconds BIGINT, pattern STRING?, CONST zone STRING?',
     returns: 'STRING',
-    create() {
-      const formats = createFormats()
+    create({ constants }) {
+      const formats = createFormats(constants[0])
       return (seconds: Int64, pattern = DEFAULT_PATTERN) =>
         formats(pattern).format(checkTimestamp(Number(seconds) * 1000))
     },

@@ -1,7 +1,9 @@
 /** Writes the calls of Flink's functions with the functions that exist. The arguments are lowered already. */
+
 import { SqlError, suggestName } from '../../errors.ts'
 import type { FunctionCatalog } from '../../functions/catalog.ts'
 import { FLINK_FUNCTIONS, FLINK_PREFIX } from '../../functions/flink/index.ts'
+import { DEFAULT_PATTERN } from '../../functions/flink/times.ts'
 import { callOf, type Expression, integerOf, stringOf } from '../../syntax/expression.ts'
 import { unsupported } from '../../syntax/flink/tokens.ts'
 import {
@@ -16,14 +18,16 @@ import {
   TIMESTAMP,
 } from '../../types/sql-type.ts'
 import type { Call } from '../calls.ts'
-import { calculate, choose, compare, lowerCast, NULL, plainCast } from './casts.ts'
-import { NOW } from './rows.ts'
+import { calculate, castString, choose, compare, lowerCast, NULL, plainCast } from './casts.ts'
+import { NOW, nowIn } from './rows.ts'
+import { isInstant, toLocal, type Zone } from './zones.ts'
 
 export type TypeOf = (node: Expression) => SqlType | undefined
 
 interface Site {
   readonly call: Call
   readonly typeOf: TypeOf
+  readonly zone?: Zone
 }
 
 /** The range of a function's number of arguments, and its lowering. */
@@ -55,8 +59,9 @@ const quote = (text: Expression, character: string) =>
   callOf('REPLACE', text, stringOf(character), stringOf(`\\${character}`))
 const same = ({ call }: Site, name: string, ...operands: Expression[]): Call => ({ ...call, name, arguments: operands })
 
-function toTime({ typeOf }: Pick<Site, 'typeOf'>, node: Expression): Expression {
+function toTime({ typeOf, zone }: Omit<Site, 'call'>, node: Expression): Expression {
   const type = typeOf(node)
+  if (isInstant(type)) return toLocal(node, zone)
   return type?.kind === 'STRING' || type?.kind === 'DATE' ? lowerCast(node, type, TIMESTAMP) : node
 }
 
@@ -77,8 +82,10 @@ export function shiftTime(
 }
 
 function rounding(name: string): Rule {
-  const lower: Rule[2] = ({ typeOf }, value, unit) => {
+  const lower: Rule[2] = ({ typeOf, zone }, value, unit) => {
     const type = typeOf(value)
+    if (unit !== undefined && zone !== undefined && isInstant(type))
+      return plainCast(flink(name, unit, value, stringOf(zone)), type!)
     if (unit !== undefined) return shiftTime(name, unit, [], value, typeOf)
     if (type?.kind !== 'DECIMAL') return callOf(name, value)
     const rounded = callOf(name, plainCast(value, decimalType(type.precision + 1, type.scale)))
@@ -171,8 +178,17 @@ function toJson({ call, typeOf }: Site, value: Expression): Expression {
   )
 }
 
-const now: Rule = [0, 0, () => NOW]
-const fromNow = (type: SqlType): Rule => [0, 0, () => plainCast(NOW, type)]
+function formatTime(site: Site, time: Expression, pattern: Expression): Expression {
+  const type = site.typeOf(time)
+  if (type?.kind === 'STRING') return flink('READ_AND_FORMAT', time, pattern)
+  if (site.zone !== undefined && isInstant(type)) return callOf('FORMAT_TIMESTAMP', time, pattern, stringOf(site.zone))
+  return callOf('FORMAT_TIMESTAMP', toTime(site, time), pattern)
+}
+
+const now: Rule = [0, 0, ({ zone }) => nowIn(zone)]
+const fromNow = (type: SqlType): Rule => [0, 0, ({ zone }) => plainCast(toLocal(NOW, zone), type)]
+const withZone = ({ zone }: Site, [value, ...pattern]: Expression[]) =>
+  zone === undefined ? [value!, ...pattern] : [value!, pattern[0] ?? stringOf(DEFAULT_PATTERN), stringOf(zone)]
 
 const RULES = new Map<string, Rule>(
   Object.entries<Rule>({
@@ -184,19 +200,38 @@ const RULES = new Map<string, Rule>(
     ),
     EXTRACT: [2, 2, (site, unit, time) => flink('EXTRACT', unit, toTime(site, time))],
     TIMESTAMPADD: [3, 3, ({ typeOf }, unit, count, time) => shiftTime('TIMESTAMPADD', unit, [count], time, typeOf)],
-    TIMESTAMPDIFF: [3, 3, (site, unit, from, to) => flink('TIMESTAMPDIFF', unit, toTime(site, from), toTime(site, to))],
-    DATE_FORMAT: [2, 2, (site, time, pattern) => callOf('FORMAT_TIMESTAMP', toTime(site, time), pattern)],
-    TO_DATE: [1, 2, (_, ...operands) => plainCast(flink('TO_TIMESTAMP', ...operands), DATE)],
+    TIMESTAMPDIFF: [
+      3,
+      3,
+      ({ typeOf }, unit, from, to) => flink('TIMESTAMPDIFF', unit, toTime({ typeOf }, from), toTime({ typeOf }, to)),
+    ],
+    DATE_FORMAT: [2, 2, formatTime],
+    CONVERT_TZ: [3, 3, (_, text, ...zones) => flink('READ_AND_FORMAT', text, stringOf(DEFAULT_PATTERN), ...zones)],
+    TO_DATE: [
+      1,
+      2,
+      (_, text, pattern) =>
+        pattern ? plainCast(flink('READ_LENIENTLY', text, pattern), DATE) : castString(text, DATE, 'call'),
+    ],
+    TO_TIMESTAMP: [
+      1,
+      2,
+      (_, text, pattern) => (pattern ? flink('READ_BY_PATTERN', text, pattern) : castString(text, TIMESTAMP, 'call')),
+    ],
     UNIX_TIMESTAMP: [
       0,
       2,
-      (_, ...operands) =>
-        operands.length > 0 ? flink('UNIX_TIMESTAMP', ...operands) : flink('EXTRACT', stringOf('EPOCH'), NOW),
+      (site, ...operands) =>
+        operands.length > 0
+          ? flink('READ_SECONDS', ...withZone(site, operands))
+          : flink('EXTRACT', stringOf('EPOCH'), NOW),
     ],
+    FROM_UNIXTIME: [1, 2, (site, ...operands) => flink('FROM_UNIXTIME', ...withZone(site, operands))],
+    NOW: now,
     PROCTIME: now,
     CURRENT_TIMESTAMP: now,
     CURRENT_ROW_TIMESTAMP: now,
-    LOCALTIMESTAMP: now,
+    LOCALTIMESTAMP: [0, 0, ({ zone }) => toLocal(NOW, zone)],
     CURRENT_DATE: fromNow(DATE),
     CURRENT_TIME: fromNow(TIME),
     LOCALTIME: fromNow(TIME),
@@ -214,10 +249,12 @@ const RULES = new Map<string, Rule>(
     CONCAT: [
       1,
       1000,
-      ({ typeOf }, ...parts) =>
+      ({ typeOf, zone }, ...parts) =>
         flink(
           'CONCAT',
-          ...parts.map((part) => (typeOf(part)?.kind === 'STRING' ? part : lowerCast(part, typeOf(part), STRING))),
+          ...parts.map((part) =>
+            typeOf(part)?.kind === 'STRING' ? part : lowerCast(part, typeOf(part), STRING, zone),
+          ),
         ),
     ],
     SUBSTR: [2, 3, (_, ...operands) => flink('SUBSTRING', ...operands)],
@@ -251,9 +288,9 @@ const RULES = new Map<string, Rule>(
   }),
 )
 
-const INTERNAL = ['TIME_TO_STRING', 'TO_TIME', 'WINDOWS']
+const INTERNAL = ['TIME_TO_STRING', 'TO_TIME', 'TO_LOCAL', 'TO_INSTANT', 'WINDOWS']
 const DIRECT = FLINK_FUNCTIONS.map(({ name }) => name.slice(FLINK_PREFIX.length)).filter(
-  (name) => !INTERNAL.includes(name),
+  (name) => !INTERNAL.includes(name) && !name.startsWith('READ_'),
 )
 
 /** The functions that a statement of Flink's dialect can call, besides the user's. */
@@ -268,13 +305,14 @@ const NEAREST_FORMS: Readonly<Record<string, string>> = {
   INTERVAL: 'An interval can only be added to a time or subtracted from one. To compare two times, use TIMESTAMPDIFF.',
 }
 
-export function lowerCall(call: Call, typeOf: TypeOf, functions: FunctionCatalog): Expression {
+export function lowerCall(call: Call, typeOf: TypeOf, functions: FunctionCatalog, zone: Zone): Expression {
   const { name, position, arguments: operands } = call
   const rule = RULES.get(name)
   if (functions.isUserFunction(name)) return call
   if (rule !== undefined) {
     const [min, max, lower] = rule
-    if (operands.length >= min && operands.length <= max) return { ...lower({ call, typeOf }, ...operands), position }
+    if (operands.length >= min && operands.length <= max)
+      return { ...lower({ call, typeOf, zone }, ...operands), position }
     const count = min === max ? min : `${min} to ${max}`
     throw new SqlError('invalid-arguments', `${name} takes ${count} arguments, but has ${operands.length}.`, {
       position,

@@ -1,8 +1,10 @@
 import { SqlError } from '../../errors.ts'
+import type { ParseMode } from '../../functions/flink/parsing.ts'
 import { callOf, type Expression, integerOf, stringOf } from '../../syntax/expression.ts'
 import { digitsOf } from '../../types/sql-text.ts'
 import { containsType, formatType, isSameType, type SqlType, TIMESTAMP } from '../../types/sql-type.ts'
 import { isContainerType, isNumberType, isTimeType, numberRankOf } from '../../types/widening.ts'
+import { isInstant, toInstant, toLocal, type Zone } from './zones.ts'
 
 export const NULL: Expression = { kind: 'null' }
 
@@ -27,8 +29,19 @@ export function calculate(left: Expression, operator: '+' | '-' | '*' | '/' | '%
 }
 
 /** Writes Flink's CAST with the casts and functions that exist. `from` is undefined for the literal NULL. */
-export function lowerCast(node: Expression, from: SqlType | undefined, to: SqlType): Expression {
+export function lowerCast(
+  node: Expression,
+  from: SqlType | undefined,
+  to: SqlType,
+  zone?: Zone,
+  mode: ParseMode = 'cast',
+): Expression {
   if (from === undefined) return plainCast(node, to)
+  if (zone !== undefined && isInstant(from) !== isInstant(to))
+    return isInstant(from)
+      ? lowerCast(toLocal(node, zone), from, to)
+      : plainCast(toInstant(lowerCast(node, from, to, undefined, mode), zone), to)
+  const isSame = isSameType(from, to) && (zone === undefined || !changesInstants(from, to))
   const reject = (hint?: string) =>
     new SqlError('invalid-cast', `${formatType(from)} cannot be cast to ${formatType(to)}.`, {
       position: node.position,
@@ -37,7 +50,7 @@ export function lowerCast(node: Expression, from: SqlType | undefined, to: SqlTy
   // The plain cast would advise functions of the other dialect, whose names have another meaning here.
   if (isNumberType(from) && isTimeType(to)) throw reject('Use TO_TIMESTAMP_LTZ(milliseconds, 3).')
   if (isTimeType(from) && isNumberType(to)) throw reject('Use EXTRACT(EPOCH FROM timestamp), which returns seconds.')
-  if (from.kind === 'STRING' && to.kind !== 'STRING') return castString(node, to)
+  if (from.kind === 'STRING' && to.kind !== 'STRING') return castString(node, to, mode)
   if (to.kind === 'STRING') {
     if (isContainerType(from)) throw reject()
     if (isTimeType(from)) return callOf('FLINK.TIME_TO_STRING', node, integerOf(digitsOf(from)))
@@ -56,19 +69,24 @@ export function lowerCast(node: Expression, from: SqlType | undefined, to: SqlTy
     const excess = calculate(callOf('FLINK.EXTRACT', unit, node), '%', integerOf(10 ** (3 - digitsOf(to))))
     return plainCast(callOf('FLINK.TIMESTAMPADD', unit, calculate(integerOf(0), '-', excess), node), to)
   }
-  if (from.kind === 'STRUCT' && to.kind === 'STRUCT' && !isSameType(from, to)) {
+  if (from.kind === 'STRUCT' && to.kind === 'STRUCT' && !isSame) {
     if (from.fields.length !== to.fields.length) throw reject()
     const fields = to.fields.map(({ name, type }, index) => {
       const field = from.fields[index]!
-      return { name, value: lowerCast({ kind: 'field', base: node, name: field.name }, field.type, type) }
+      return { name, value: lowerCast({ kind: 'field', base: node, name: field.name }, field.type, type, zone) }
     })
     return choose({ kind: 'isNull', operand: node }, NULL, { kind: 'struct', fields })
   }
   // The plain cast matches fields by their names, and writes times in another notation.
   const isSpecial = (type: SqlType) => type.kind === 'STRUCT' || isTimeType(type)
-  if (isContainerType(from) && !isSameType(from, to) && [from, to].some((type) => containsType(type, isSpecial)))
-    throw reject()
+  if (isContainerType(from) && !isSame && [from, to].some((type) => containsType(type, isSpecial))) throw reject()
   return plainCast(node, to)
+}
+
+/** Returns whether one of two otherwise equal types has a TIMESTAMP where the other has a TIMESTAMP_LTZ. */
+function changesInstants(from: SqlType, to: SqlType): boolean {
+  const describe = (type: SqlType) => JSON.stringify(type, ['isInstant', 'fields', 'type', 'element', 'key', 'value'])
+  return describe(from) !== describe(to)
 }
 
 export function lengthOf(type: SqlType | undefined) {
@@ -84,7 +102,8 @@ export function fitLength(node: Expression, type: SqlType): Expression {
   return callOf('FLINK.LEFT', padded, max)
 }
 
-function castString(node: Expression, to: SqlType): Expression {
+export function castString(node: Expression, to: SqlType, mode: ParseMode): Expression {
+  const read = callOf(`FLINK.READ_${to.kind}`, node, stringOf(mode))
   const isOneOf = (words: string): Expression => ({
     kind: 'in',
     operand: callOf('LCASE', node),
@@ -92,10 +111,7 @@ function castString(node: Expression, to: SqlType): Expression {
   })
   switch (to.kind) {
     case 'TIMESTAMP':
-    case 'DATE':
-      return lowerCast(callOf('FLINK.TO_TIMESTAMP', node), TIMESTAMP, to)
-    case 'TIME':
-      return callOf('FLINK.TO_TIME', node)
+      return lowerCast(read, TIMESTAMP, to)
     case 'BYTES':
       return callOf('TO_BYTES', node, stringOf('utf8'))
     case 'BOOLEAN': {
@@ -104,7 +120,15 @@ function castString(node: Expression, to: SqlType): Expression {
     }
     case 'INTEGER':
     case 'BIGINT':
-      return plainCast(callOf('FLINK.SPLIT_INDEX', node, stringOf('.'), integerOf(0)), to)
+    case 'DOUBLE':
+    case 'DATE':
+    case 'TIME':
+      return read
+    case 'DECIMAL':
+      return plainCast(
+        mode === 'try' ? callOf('FLINK.READ_IF_DECIMAL', node, integerOf(to.precision), integerOf(to.scale)) : node,
+        to,
+      )
     default:
       return plainCast(node, to)
   }

@@ -1,6 +1,7 @@
 import type { Aggregates, Step, StepOf, Timing } from '../../catalog/query-plan.ts'
 import { SqlError } from '../../errors.ts'
 import { bindAggregate } from '../../expressions/bind.ts'
+import type { BoundExpression } from '../../expressions/bound.ts'
 import { callOf, type Expression, integerOf } from '../../syntax/expression.ts'
 import { formatExpression } from '../../syntax/format-expression.ts'
 import type { WindowClause } from '../../syntax/query.ts'
@@ -30,6 +31,7 @@ import {
   traitsOf,
 } from './rows.ts'
 import { type Assignment, copySlots, requireWindowColumns, type WindowedRows } from './windows.ts'
+import { toLocal } from './zones.ts'
 
 export interface Grouping {
   readonly where: Expression | undefined
@@ -181,6 +183,7 @@ function fitsWindowAggregate(
   const { type, partitionBy = others, offsetMs, stepMs, sizeMs } = windows
   const describe = (nodes: readonly Expression[]) => [...new Set(nodes.map(formatExpression))].sort().join()
   if (type === 'SESSION') return describe(partitionBy) === describe(others)
+  if (columns[0].bound!.window.zone !== undefined) return false
   return (
     isLast && type !== 'CUMULATE' && offsetMs === 0 && stepMs <= sizeMs && !calls.some(({ isDistinct }) => isDistinct)
   )
@@ -204,11 +207,14 @@ function aggregateInWindows(
   // A session of Streams ends with its last row, and one of Flink a gap later.
   const stored = toColumn('end', TIMESTAMP, groups.width - 1, '')
   const endOf = (ms: number) => addMs(referenceTo(stored), ms + (windows.type === 'SESSION' ? sizeMs : 0))
-  const [endMs, lastMs] = bindOver({ columns: [stored] }, [endOf(0), endOf(-1)], planning)
-  const expressions = [...copySlots(groups.width - 1), endMs!, lastMs!]
+  const [endMs, lastMs] = bindOver({ columns: [stored] }, [toLocal(endOf(0), window.zone), endOf(-1)], planning)
+  const expressions: BoundExpression[] = [...copySlots(groups.width - 1), endMs!, lastMs!]
+  const first = toColumn('start', TIMESTAMP, groups.width - 2, '')
+  if (window.zone !== undefined)
+    expressions[first.index] = bindOver({ columns: [first] }, [toLocal(referenceTo(first), window.zone)], planning)[0]!
   const step: Step = { kind: 'project', input: { kind: 'toStream', input: groups.step }, expressions }
   const bounds = columns.map((column, index) => ({
-    ...resultColumn(referenceTo(column), TIMESTAMP, groups.width - 2 + index),
+    ...resultColumn(referenceTo(column), column.type, groups.width - 2 + index),
     bound: column.bound,
   }))
   return {
@@ -238,6 +244,7 @@ function closeByClock(
     name,
     partitionBy,
     windows: [sizeMs, stepMs, offsetMs, type === 'CUMULATE'],
+    zone: columns[0].bound!.window.zone,
     ...aggregates,
   }
   const nodes = [...keys, ...calls, ...columns.map(referenceTo)]

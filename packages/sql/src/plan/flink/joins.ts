@@ -361,7 +361,7 @@ function afterStreamJoin(
   const spanMs = Math.max(within.beforeMs, within.afterMs)
   const delayMs = within.graceMs + spanMs
   const windows = new Map(
-    columns.map(({ bound }) => [bound?.window, { delayMs: isWindowJoin ? within.graceMs : delayMs }]),
+    columns.map(({ bound }) => [bound?.window, { ...bound?.window, delayMs: isWindowJoin ? within.graceMs : delayMs }]),
   )
   return columns.map((column, index) => {
     const { time, bound } = column

@@ -12,12 +12,14 @@ import type { Planning } from '../planning.ts'
 import { referenceTo } from '../relation.ts'
 import { lowerCall, shiftTime } from './calls.ts'
 import { calculate, compare, fitLength, lowerCast, plainCast } from './casts.ts'
-import { type FlinkColumn, NOW } from './rows.ts'
+import { type FlinkColumn, nowIn } from './rows.ts'
+import { INSTANT, isInstant, readZone, type Zone } from './zones.ts'
 
 /** The source of the columns that a window in GROUP BY adds. */
 export const GROUP_WINDOW = '$window'
 
 const STANDARD_KINDS: ReadonlySet<Expression['kind']> = new Set(['sign', 'not', 'logical', 'like', 'case', 'subscript'])
+const MIXING_FUNCTIONS = new Set(['COALESCE', 'IFNULL', 'NULLIF', 'IF', 'GREATEST', 'LEAST', 'TIMESTAMPDIFF'])
 const MAX_PRECISION = 38
 const MIN_SCALE = 6
 
@@ -26,12 +28,14 @@ export class Lowering {
   readonly #all: readonly FlinkColumn[]
   readonly #columns: Columns
   readonly #planning: Planning
+  readonly #zone: Zone
   readonly #groupWindow: Call | undefined
 
   constructor(columns: readonly FlinkColumn[], planning: Planning, groupWindow?: Call) {
     this.#all = columns
     this.#columns = new Columns(columns)
     this.#planning = planning
+    this.#zone = readZone(planning.context)
     this.#groupWindow = groupWindow
   }
 
@@ -90,16 +94,22 @@ export class Lowering {
     if (this.#groupWindow?.name !== type || describe(this.#groupWindow) !== describe(node))
       throw new SqlError('invalid-window', `${node.name} needs a ${type} with the same arguments in GROUP BY.`)
     const name = property === 'ROWTIME' ? 'window_time' : `window_${property.toLowerCase()}`
-    return property === 'PROCTIME' ? NOW : { kind: 'column', source: GROUP_WINDOW, name, position: node.position }
+    return property === 'PROCTIME'
+      ? nowIn(this.#zone)
+      : { kind: 'column', source: GROUP_WINDOW, name, position: node.position }
   }
 
-  #lowerOperator(node: Expression): Expression {
+  #lowerOperator(given: Expression): Expression {
+    const node = this.#unifyTimes(given)
     const { position } = node
     switch (node.kind) {
       case 'call':
-        return this.#checkClauses(node, lowerCall(node, this.typeOf, this.#planning.context.functions))
+        return this.#checkClauses(node, lowerCall(node, this.typeOf, this.#planning.context.functions, this.#zone))
       case 'cast':
-        return fitLength(lowerCast(node.operand, this.typeOf(node.operand), node.type), node.type)
+        return fitLength(
+          lowerCast(node.operand, this.typeOf(node.operand), node.type, this.#zone, node.isTry && 'try'),
+          node.type,
+        )
       case 'field':
         return this.#field(node)
       case 'arithmetic':
@@ -129,6 +139,21 @@ export class Lowering {
     }
   }
 
+  /** Converts the local times that an operator compares or mixes with an instant. */
+  #unifyTimes(node: Expression): Expression {
+    const mixes =
+      node.kind === 'call' ? MIXING_FUNCTIONS.has(node.name) : ['comparison', 'case', 'array'].includes(node.kind)
+    if (this.#zone === undefined || !mixes) return node
+    let hasInstant = false
+    const unified = mapChildren(node, (child) => {
+      const type = this.typeOf(child)
+      hasInstant ||= isInstant(type)
+      const isLocal = type?.kind === 'DATE' || (type?.kind === 'TIMESTAMP' && !isInstant(type))
+      return isLocal ? lowerCast(child, type, INSTANT, this.#zone) : child
+    })
+    return hasInstant ? unified : node
+  }
+
   /** Rejects DISTINCT, FILTER and OVER after a scalar function, whose lowering would drop them. */
   #checkClauses({ name, isDistinct, filter, over }: Call, lowered: Expression): Expression {
     if (name === 'ROW_NUMBER' && over === undefined) throw new SqlError('syntax', 'ROW_NUMBER() needs an OVER clause.')
@@ -146,6 +171,7 @@ export class Lowering {
   #toTypeOf(node: Expression, other: Expression): Expression {
     const [own, type] = [this.typeOf(node), this.typeOf(other)]
     if (type === undefined || (own !== undefined && !(own.kind === 'STRING' && isTimeType(type)))) return node
+    if (this.#zone !== undefined && isInstant(type)) return lowerCast(node, own, INSTANT, this.#zone)
     return lowerCast(node, own, type.kind === 'TIMESTAMP' ? { kind: 'TIMESTAMP' } : type)
   }
 

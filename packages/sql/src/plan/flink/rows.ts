@@ -1,4 +1,5 @@
 /** What the planner of Flink's dialect knows about rows, beyond a `Relation`: which columns are times and window bounds. */
+
 import type { Step, Timing } from '../../catalog/query-plan.ts'
 import { SqlError } from '../../errors.ts'
 import { callOf, type Expression, integerOf, mapChildren, stringOf } from '../../syntax/expression.ts'
@@ -7,6 +8,7 @@ import type { SqlType } from '../../types/sql-type.ts'
 import { bindCondition, bindTyped, Columns, isSameExpression, type TypedExpression } from '../columns.ts'
 import type { Planning } from '../planning.ts'
 import { type Relation, type RelationColumn, referenceTo } from '../relation.ts'
+import { INSTANT, toInstant, type Zone } from './zones.ts'
 
 /** A column whose values are at most `delayMs` behind the watermark. */
 export interface EventTime {
@@ -17,8 +19,8 @@ export interface EventTime {
 
 export interface WindowBound {
   readonly side: 'start' | 'end' | 'last'
-  /** The columns of a window share this object. */
-  readonly window: { readonly delayMs: number }
+  /** The columns of a window share this object. With a zone, its start and end are local times. */
+  readonly window: { readonly delayMs: number; readonly zone?: Zone }
   /** How far the record's timestamp can be before the window's last millisecond. Undefined if it can be outside. */
   readonly spanMs: number | undefined
 }
@@ -47,6 +49,15 @@ export interface Item {
 
 export const NOW = callOf('FLINK.NOW')
 
+/** Returns the current time. Outside UTC, its type must say that it is an instant. */
+export function nowIn(zone: Zone): Expression {
+  return zone === undefined ? NOW : { kind: 'cast', operand: NOW, type: INSTANT }
+}
+
+export function isNow(node: Expression): boolean {
+  return isSameExpression(node.kind === 'cast' && node.type === INSTANT ? node.operand : node, NOW)
+}
+
 export const AS_STREAM = {
   type: 'STREAM',
   key: [],
@@ -72,7 +83,7 @@ export function findColumn({ columns }: Pick<Rows, 'columns'>, node: Expression)
 
 export function traitsOf(rows: Pick<Rows, 'columns'>, node: Expression): Traits {
   const { time, bound } = findColumn(rows, node) ?? {}
-  return isSameExpression(node, NOW) ? { time: 'proctime' } : { time, bound }
+  return isNow(node) ? { time: 'proctime' } : { time, bound }
 }
 
 export function allOf(operands: readonly Expression[]): Expression | undefined {
@@ -205,7 +216,10 @@ export function findWindow(rows: Pick<Rows, 'columns'>, nodes: readonly Expressi
 
 /** Returns when the rows of a window are complete. */
 export function planWindowTiming(rows: Rows, end: FlinkColumn, planning: Planning): Timing {
-  return { time: bindOver(rows, [addMs(referenceTo(end), -1)], planning)[0]!, graceMs: end.bound!.window.delayMs }
+  return {
+    time: bindOver(rows, [toInstant(addMs(referenceTo(end), -1), end.bound!.window.zone, 'later')], planning)[0]!,
+    graceMs: end.bound!.window.delayMs,
+  }
 }
 
 /** Returns the columns of rows that were emitted at the last millisecond of their window. */
@@ -214,7 +228,10 @@ export function afterWindow(columns: readonly FlinkColumn[], window: WindowBound
   return afterStamp(columns).map((column, index) => {
     const { bound } = columns[index]!
     if (bound?.window !== window) return column
-    const time = bound.side === 'start' ? undefined : { delayMs, stampOffsetMs: bound.side === 'end' ? 1 : 0 }
+    const time =
+      bound.side === 'start' || (bound.side === 'end' && window.zone)
+        ? undefined
+        : { delayMs, stampOffsetMs: bound.side === 'end' ? 1 : 0 }
     return { ...column, bound: { ...bound, spanMs: 0 }, time }
   })
 }

@@ -1,4 +1,5 @@
 /** Plans the queries of Flink's dialect. Their rows have all columns, unlike those of ksqlDB, which keeps keys apart. */
+
 import type { Step } from '../../catalog/query-plan.ts'
 import { SqlError } from '../../errors.ts'
 import { type Expression, findParts, type Ordering } from '../../syntax/expression.ts'
@@ -19,6 +20,7 @@ import { GROUP_WINDOW, Lowering } from './lowering.ts'
 import { planOrderBy, planOver, planTopN } from './over.ts'
 import { allOf, filterRows, findWindow, type Item, projectRows, type Rows, requireStream, substitute } from './rows.ts'
 import { assignWindows, requireWindowColumns } from './windows.ts'
+import { readZone } from './zones.ts'
 
 export interface QueryOptions {
   /** True for the query of a statement, rather than a subquery. */
@@ -198,7 +200,7 @@ function unite(branches: readonly Rows[], { position }: FlinkQuery, planning: Pl
   const inputs = branches.map((rows): Step => {
     const items = rows.columns.map((column, index) => ({
       name: column.name,
-      expression: lowerCast(referenceTo(column), column.type, types[index]!),
+      expression: lowerCast(referenceTo(column), column.type, types[index]!, readZone(planning.context)),
     }))
     return projectRows(rows, items, planning).step
   })

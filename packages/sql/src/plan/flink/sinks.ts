@@ -1,4 +1,5 @@
 /** Plans where the rows of a query in Flink's dialect go: into a table, or to a client. */
+
 import type { Step } from '../../catalog/query-plan.ts'
 import type { DeclaredColumn, Source } from '../../catalog/source.ts'
 import { type Position, SqlError } from '../../errors.ts'
@@ -24,6 +25,7 @@ import { Lowering, matchName } from './lowering.ts'
 import { bindOver, projectRows, type Rows, substitute } from './rows.ts'
 import { planFlinkQuery } from './select.ts'
 import { declaredColumnsOf } from './sources.ts'
+import { isInstant, readZone, toInstant } from './zones.ts'
 
 export function planFlinkPush(query: FlinkQuery, context: PlanContext): PushPlan {
   const planning = new Planning(context, 'push')
@@ -80,10 +82,11 @@ function assign(
   from: SqlType | undefined,
   { name, type }: DeclaredColumn,
   position: Position,
+  context: PlanContext,
 ): Expression {
   const isTimeLiteral = node.kind === 'string' && isTimeType(type)
   if (from === undefined || isTimeLiteral || isAssignable(from, type)) {
-    const value = lowerCast(node, from, type)
+    const value = lowerCast(node, from, type, readZone(context))
     // Flink trusts the declared length of a value, so it copies a longer string if that length fits.
     const [own, wanted] = [lengthOf(from), lengthOf(type)]
     const fits = own && wanted && (wanted.isPadded ? own.isPadded && own.max === wanted.max : own.max <= wanted.max)
@@ -94,6 +97,10 @@ function assign(
     position,
     hint: 'Columns are matched by their positions. Use CAST, or list the columns after the table.',
   })
+}
+
+function toRecordTime(node: Expression, { type }: DeclaredColumn, context: PlanContext): Expression {
+  return isInstant(type) ? node : toInstant(node, readZone(context))
 }
 
 export function planFlinkValues(
@@ -108,7 +115,12 @@ export function planFlinkValues(
     checkCount(row.length, columns, position)
     const entries = columns.map((column, index) => {
       const node = lower(row[index]!)
-      const bound = bindExpression(assign(node, typeOf(node), column, position), constantScope, context.functions)
+      const value = assign(node, typeOf(node), column, position, context)
+      const bound = bindExpression(
+        column.kind === 'timestamp' ? toRecordTime(value, column, context) : value,
+        constantScope,
+        context.functions,
+      )
       return [
         column.kind === 'timestamp' ? 'ROWTIME' : column.name,
         evaluateConstant(bound, environment, node.position),
@@ -163,7 +175,7 @@ export function planFlinkInsert(
   const writable = listInserted(target, undefined, position)
   const items = writable.map((column) => {
     const from = result.columns[inserted.findIndex(({ name }) => name === column.name)]
-    const value = from ? assign(referenceTo(from), from.type, column, position) : plainCast(NULL, column.type)
+    const value = from ? assign(referenceTo(from), from.type, column, position, context) : plainCast(NULL, column.type)
     // A plain column keeps its place in the key.
     const isSame =
       from !== undefined &&
@@ -193,7 +205,11 @@ function writeRows(input: Rows, target: Source, writable: readonly DeclaredColum
     step = {
       kind: 'stamp',
       input: step,
-      time: bindOver(rows, [referenceTo({ source: '', name: time.name })], planning)[0]!,
+      time: bindOver(
+        rows,
+        [toRecordTime(referenceTo({ source: '', name: time.name }), time, planning.context)],
+        planning,
+      )[0]!,
     }
   const bound = bindOver(rows, keys, planning)
   const keysWithoutValue =

@@ -10,6 +10,7 @@ import { storeTable, topicInput } from '../inputs.ts'
 import type { Planning } from '../planning.ts'
 import { referenceTo } from '../relation.ts'
 import { AS_STREAM, type FlinkColumn, type Rows, toColumn } from './rows.ts'
+import { inZoneOf } from './table-definition.ts'
 import { readHintedStartup } from './table-options.ts'
 
 /** Returns the columns of a source as Flink's dialect sees them, whichever dialect has created it. */
@@ -35,7 +36,7 @@ export function planSource(
   planning: Planning,
 ): Rows {
   const { catalog, scatteredTopics } = planning.context
-  const source = catalog.requireSource(relation.name, relation.position)
+  const source = inZoneOf(planning.context, catalog.requireSource(relation.name, relation.position), relation.position)
   if (source.window !== undefined)
     throw unsupported(
       `${formatName(source.name)} has windows in its keys, which this dialect cannot read.`,

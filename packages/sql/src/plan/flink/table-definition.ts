@@ -1,3 +1,4 @@
+import { DEFAULTS_SETTING } from '../../catalog/command.ts'
 import type { Column, Declaration, DeclaredColumn, Source } from '../../catalog/source.ts'
 import { recordPartOf } from '../../catalog/source.ts'
 import { ROWOFFSET, ROWPARTITION, ROWTIME, SYSTEM_COLUMNS } from '../../catalog/source-row.ts'
@@ -10,16 +11,19 @@ import { findIntervalMs } from '../../syntax/flink/parse-interval.ts'
 import { unsupported } from '../../syntax/flink/tokens.ts'
 import type { TableColumn, TableDefinition } from '../../syntax/flink/tree.ts'
 import { formatName } from '../../syntax/format-expression.ts'
+import { parseStatement } from '../../syntax/parse-statement.ts'
+import type { StatementOf } from '../../syntax/statement.ts'
 import { TIMESTAMP } from '../../types/sql-type.ts'
-import { bindTyped, Columns, isSameExpression } from '../columns.ts'
+import { bindTyped, Columns } from '../columns.ts'
 import type { PlanContext } from '../context.ts'
 import { Planning } from '../planning.ts'
 import { referenceTo } from '../relation.ts'
 import { checkColumns, checkTopicName } from '../source-definition.ts'
 import { plainCast } from './casts.ts'
 import { Lowering } from './lowering.ts'
-import { NOW, toColumn } from './rows.ts'
+import { isNow, toColumn } from './rows.ts'
 import { TableOptions } from './table-options.ts'
+import { INSTANT, isInstant, readZone, toLocal } from './zones.ts'
 
 export interface DefinedTable {
   readonly source: Source
@@ -51,9 +55,11 @@ export function defineTable(
     ({ name, type }): Column =>
       keyNames.includes(name) ? { name, type, role: 'key', isAlsoInValue } : { name, type, role: 'value' },
   )
-  const json = { name: 'JSON', isWrapped: true, times: 'SQL' } as const
-  const valueFormat = options.format('value.format') ?? options.format('format') ?? json
-  const givenKeyFormat = options.format('key.format') ?? (keyNames.length > 0 ? json : { name: 'NONE' })
+  // A headless server declares its tables at each start, and its queries may have state from the earlier rules.
+  const hasFlinkRules = context.tolerate === undefined || context.settings[DEFAULTS_SETTING] === 'safe-v1'
+  const json = { name: 'JSON', isWrapped: true, times: 'SQL', badFields: hasFlinkRules ? 'fail' : undefined } as const
+  const valueFormat = options.format('value.format', hasFlinkRules) ?? options.format('format', hasFlinkRules) ?? json
+  const givenKeyFormat = options.format('key.format', hasFlinkRules) ?? (keyNames.length > 0 ? json : { name: 'NONE' })
   const isInOrder = columns.filter(({ role }) => role === 'key').every(({ name }, index) => name === keyNames[index])
   const keyFormat = isInOrder ? givenKeyFormat : { ...givenKeyFormat, order: keyNames }
 
@@ -63,7 +69,7 @@ export function defineTable(
   )
   const declared = declareColumns(table.columns, topic, context)
   const watermark = table.watermark && readWatermark(table.watermark, declared, context)
-  const declaration: Declaration = { columns: declared, watermark, startup: options.startup() }
+  const declaration: Declaration = { columns: declared, watermark, startup: options.startup(), zone: readZone(context) }
   const time = declared.find((column) => column.name === watermark?.column)
   const isOwnTime = time === undefined || (time.expression.kind === 'slot' && time.expression.index === ROWTIME)
   const source: Source = {
@@ -92,6 +98,16 @@ export function defineTable(
   return { source, ignored: options.finish() }
 }
 
+/** Returns a table with its computed columns in the time zone of a query, which may not be that of its declaration. */
+export function inZoneOf(context: PlanContext, source: Source, position: Position): Source {
+  const { declaration: old, name, statement: text } = source
+  if (old === undefined || old.zone === readZone(context) || old.columns.every(({ kind }) => kind === 'physical'))
+    return source
+  const { table } = parseStatement({ text, position }, { flink: context.catalog }) as StatementOf<'flinkTable'>
+  const { declaration, timestamp } = defineTable(name, table, text, position, context).source
+  return { ...source, declaration, timestamp }
+}
+
 function requireColumn<T extends { readonly name: string }>(
   columns: readonly T[],
   name: string,
@@ -112,11 +128,12 @@ function requireColumn<T extends { readonly name: string }>(
 /** Binds each column over the full row of the source. A computed column can use all columns that are not computed. */
 function declareColumns(columns: readonly TableColumn[], topic: string, context: PlanContext): DeclaredColumn[] {
   const { functions } = context
+  const zone = readZone(context)
   const stored = columns.filter((column) => column.kind !== 'computed')
   const physical = stored.filter(({ kind }) => kind === 'physical')
   const full = [
     ...SYSTEM_COLUMNS.map(({ name, type }, index) =>
-      toColumn(name, index === ROWTIME ? TIMESTAMP : type, index, 'record'),
+      toColumn(name, index === ROWTIME ? (zone ? INSTANT : TIMESTAMP) : type, index, 'record'),
     ),
     ...physical.map(({ name, type }, index) => toColumn(name, type, SYSTEM_COLUMNS.length + index, '')),
   ]
@@ -129,7 +146,8 @@ function declareColumns(columns: readonly TableColumn[], topic: string, context:
       ['partition', ROWPARTITION],
       ['offset', ROWOFFSET],
     ]).get(column.key)
-    if (field === ROWTIME && column.type.kind === 'TIMESTAMP') return referenceTo(full[field]!)
+    if (field === ROWTIME && column.type.kind === 'TIMESTAMP')
+      return toLocal(referenceTo(full[field]!), isInstant(column.type) ? undefined : zone)
     if (field === ROWTIME && column.type.kind === 'BIGINT') return callOf('UNIX_TIMESTAMP', referenceTo(full[field]!))
     if (field !== undefined) return plainCast(referenceTo(full[field]!), column.type)
     if (column.key === 'topic') return plainCast(stringOf(topic), column.type)
@@ -159,7 +177,7 @@ function declareColumns(columns: readonly TableColumn[], topic: string, context:
     const inline = (node: Expression): Expression =>
       node.kind === 'column' ? definitionOf(requireColumn(stored, node.name, node.position)) : mapChildren(node, inline)
     const expression = bind(inline(lowered))
-    return { name, type: expression.type, kind: isSameExpression(lowered, NOW) ? 'proctime' : 'virtual', expression }
+    return { name, type: expression.type, kind: isNow(lowered) ? 'proctime' : 'virtual', expression }
   })
 }
 

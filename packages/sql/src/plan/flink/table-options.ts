@@ -4,7 +4,7 @@ import { type Position, SqlError } from '../../errors.ts'
 import type { Format } from '../../formats/record-part.ts'
 import type { TableOption } from '../../syntax/flink/tree.ts'
 
-/** The server has its own connection, producers and registry, and it always logs and skips a record that it cannot read. */
+/** The server has its own connection, producers and registry. */
 const WITHOUT_EFFECT =
   /^(properties\.|sink\.(buffer-flush|delivery-guarantee|parallelism|partitioner|semantic|transactional-id-prefix)|scan\.(parallelism|watermark\.|topic-partition-discovery))|\.(ignore-parse-errors|encode\.decimal-as-plain-number|url)$/
 const SECRET = /jaas|password|secret|user-info|token|keystore/i
@@ -39,21 +39,25 @@ export class TableOptions {
   }
 
   /** Reads a format and its own options, which have the prefix of the option that names it. */
-  format(option: 'format' | 'key.format' | 'value.format'): Format | undefined {
+  format(option: 'format' | 'key.format' | 'value.format', hasFlinkRules: boolean): Format | undefined {
     const name = this.choice(option, ['json', 'csv', 'raw', 'avro-confluent'])
     const prefix = `${option.slice(0, -'format'.length)}${name}.`
     if (name === undefined || name === 'raw') return name && { name: 'KAFKA' }
     if (name === 'avro-confluent') return { name: 'AVRO', isWrapped: true }
+    const ignoresErrors = hasFlinkRules && this.choice(`${prefix}ignore-parse-errors`, ['true', 'false']) === 'true'
+    const badFields = ignoresErrors ? 'null' : hasFlinkRules ? 'fail' : undefined
     if (name === 'json') {
       this.choice(`${prefix}fail-on-missing-field`, ['false'])
       return {
         name: 'JSON',
         isWrapped: true,
+        badFields,
         times: this.choice(`${prefix}timestamp-format.standard`, ['SQL', 'ISO-8601']) ?? 'SQL',
       }
     }
     const delimiter = this.take(`${prefix}field-delimiter`)?.replace('\\t', '\t')
-    if (delimiter === undefined || /^[^"\r\n]$/.test(delimiter)) return { name: 'DELIMITED', delimiter, times: 'SQL' }
+    if (delimiter === undefined || /^[^"\r\n]$/.test(delimiter))
+      return { name: 'DELIMITED', delimiter, times: 'SQL', badFields }
     throw this.invalid(`The option '${prefix}field-delimiter' must be one character.`)
   }
 

@@ -20,6 +20,7 @@ import {
   toColumn,
   traitsOf,
 } from './rows.ts'
+import { INSTANT, isInstant, readZone, toInstant, toLocal } from './zones.ts'
 
 /** Rows with the columns of their windows. Sessions and windows on processing time have them only after they are aggregated. */
 export interface WindowedRows extends Rows {
@@ -36,24 +37,33 @@ export interface Assignment {
   readonly columns: readonly [FlinkColumn, FlinkColumn, FlinkColumn]
 }
 
+/** A window lasts this much longer when the clocks go back. */
+const CLOCK_CHANGE_MS = 3_600_000
 const NAMES = ['window_start', 'window_end', 'window_time']
 
 /** Repeats each row for each of its windows, and appends their columns. */
 export function assignWindows(input: Rows, written: Windows, source: string, planning: Planning): WindowedRows {
   const { type, sizeMs, stepMs, offsetMs, position } = written
-  const { lower } = new Lowering(input.columns, planning)
+  const { lower, typeOf } = new Lowering(input.columns, planning)
   const time = lower(written.time)
   const isByClock = type !== 'SESSION' && input.type === 'STREAM' && traitsOf(input, time).time === 'proctime'
   const { delayMs, stampOffsetMs } = isByClock ? { delayMs: 0, stampOffsetMs: 0 } : requireEventTime(input, time, type)
   if (sizeMs / stepMs > MAX_HOPS)
     throw new SqlError('limit-exceeded', `A row may belong to at most ${MAX_HOPS} windows.`, { position })
   const rows = stampOffsetMs === 0 ? input : stampRows(input, findColumn(input, time)!, planning)
-  const window = { delayMs }
+  const zone = isInstant(typeOf(time)) ? readZone(planning.context) : undefined
+  const window = { delayMs, zone }
+  const spanMs = zone === undefined ? sizeMs : sizeMs + CLOCK_CHANGE_MS
   const [start, end, last] = NAMES.map((name, index) => toColumn(name, TIMESTAMP, rows.width + index, source))
   const added = [
-    { ...start!, bound: { side: 'start', window, spanMs: sizeMs } },
-    { ...end!, bound: { side: 'end', window, spanMs: sizeMs } },
-    { ...last!, bound: { side: 'last', window, spanMs: sizeMs }, time: { delayMs } },
+    { ...start!, bound: { side: 'start', window, spanMs } },
+    { ...end!, bound: { side: 'end', window, spanMs } },
+    {
+      ...last!,
+      type: zone === undefined ? TIMESTAMP : INSTANT,
+      bound: { side: 'last', window, spanMs },
+      time: { delayMs },
+    },
   ] as const
   const kept = rows.columns.filter((column) => column.source !== source || !NAMES.includes(column.name))
   const windows = { ...written, partitionBy: written.partitionBy?.map(lower) }
@@ -66,11 +76,11 @@ export function assignWindows(input: Rows, written: Windows, source: string, pla
   if (type === 'SESSION' || isByClock) return assigned
 
   const isCumulative: Expression = { kind: 'boolean', value: type === 'CUMULATE' }
-  const call = callOf('FLINK.WINDOWS', time, ...[sizeMs, stepMs, offsetMs].map(integerOf), isCumulative)
+  const call = callOf('FLINK.WINDOWS', toLocal(time, zone), ...[sizeMs, stepMs, offsetMs].map(integerOf), isCumulative)
   const bound = bindTableFunction(call, new Columns(rows.columns).scope, planning.context.functions)
   const pair = toColumn('bounds', bound.type, rows.width, source)
   const [first, second] = ['START', 'END'].map((name): Expression => ({ kind: 'field', base: referenceTo(pair), name }))
-  const bounds = bindOver({ columns: [pair] }, [first!, second!, addMs(second!, -1)], planning)
+  const bounds = bindOver({ columns: [pair] }, [first!, second!, toInstant(addMs(second!, -1), zone)], planning)
   const flattened: Step = { kind: 'flatten', input: rows.step, functions: [bound] }
   return {
     ...assigned,

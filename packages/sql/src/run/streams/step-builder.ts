@@ -9,6 +9,7 @@ import {
 } from '@ottla/streams'
 import { isTableStep, listSteps, type Step, type StepOf } from '../../catalog/query-plan.ts'
 import type { Source } from '../../catalog/source.ts'
+import { hasRowBatches } from '../../catalog/source.ts'
 import { hasUnreliableOldRows, skipRowSteps } from '../../catalog/volatility.ts'
 import { compileExpression, compilePredicate, compileProjection } from '../../expressions/compile.ts'
 import { JsonCodec } from '../../formats/json/json-codec.ts'
@@ -29,6 +30,7 @@ import { buildJoin } from './join.ts'
 import { buildOver } from './over.ts'
 import { limitPreaggregation } from './preaggregate.ts'
 import { buildRank } from './rank.ts'
+import { splitBatches } from './row-batches.ts'
 import { recordHistory } from './table-history.ts'
 import { buildClose, buildFirstSeen, buildSort } from './timed-steps.ts'
 import { compileTranscoder } from './transcoder.ts'
@@ -163,13 +165,14 @@ export class StepBuilder {
     const { key, value } = createTopicSerdes(source, registry, unused, onGap, copiesAll)
     if (this.#target !== undefined && value instanceof JsonCodec)
       Object.assign(value, { transcode: compileTranscoder(this.#steps[0]!, this.#target, value, this.#environment) })
-    const stream = this.streams.stream<RecordKey, Row>(source.topic, {
+    const records = this.streams.stream<RecordKey, Row>(source.topic, {
       key,
       value,
       timestamps,
       reset,
       tombstones: 'keep',
     })
+    const stream = hasRowBatches(source) ? splitBatches(records, readTimestamp) : records
     this.#sources.set(source.topic, stream)
     return stream
   }

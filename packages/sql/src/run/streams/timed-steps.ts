@@ -1,4 +1,5 @@
 /** The steps that act when the watermark passes a time in their rows. */
+import { TimeZone } from '@ottla/java-compat/time-zone'
 import { operator, type StoreBuilder } from '@ottla/streams'
 import type { StepOf } from '../../catalog/query-plan.ts'
 import { compileProjection } from '../../expressions/compile.ts'
@@ -40,13 +41,17 @@ export function buildClose(step: StepOf<'close'>, input: RowStream, environment:
   const { maxStateBytes, onError } = environment
   const timeOf = timing && compileTime(timing, environment)
   const aggregator = compileAggregates(step, environment, onError)
+  const zone = TimeZone.of(step.zone ?? 'UTC')
   const boundsOf = (lastMs: number) =>
     (windows && listWindows(lastMs, ...windows).find(([, endMs]) => endMs === lastMs + 1)) ?? [null, null]
+  // When the clocks change, two local windows can end at one instant, so their groups also have their local ends.
+  const hasZone = step.zone !== undefined
   const closing = () =>
     operator<Row, Row, RecordKey, Row | null>((context) => {
       const held = new HeldRows(context, name, timing?.graceMs, (timeMs, [group], [state]) => {
-        const [startMs, endMs] = boundsOf(timeMs)
-        return [[aggregator.result(group as Row, state!, startMs, endMs), timeMs]]
+        const key = group as Row
+        const [startMs, endMs] = boundsOf(hasZone ? (key.at(-1) as number) : timeMs)
+        return [[aggregator.result(hasZone ? key.slice(0, -1) : key, state!, startMs, endMs), timeMs]]
       })
       const add = (timeMs: number, key: Row, row: Row) =>
         held.update(timeMs, key, (old) => {
@@ -56,7 +61,9 @@ export function buildClose(step: StepOf<'close'>, input: RowStream, environment:
       return (record) => {
         const { key, value, timestamp } = record
         const [timeMs, row] = value as readonly [number, Row]
-        if (windows) for (const [, endMs] of listWindows(held.readWallClock(), ...windows)) add(endMs - 1, key, row)
+        if (windows)
+          for (const [, endMs] of listWindows(zone.toLocal(held.readWallClock()), ...windows))
+            add(zone.toInstant(endMs - 1, 'later'), hasZone ? [[...(key[0] as Row), endMs - 1]] : key, row)
         else if (held.isLate(timestamp, timeMs)) return context.dropLate(timestamp, record)
         else add(timeMs, key, row)
         return held.emitDue()

@@ -33,8 +33,7 @@ export async function* decodeRecords(
         const { topic, key, value, timestampMs: timestamp, partition, offset, headers } = record
         try {
           const decoded = decode({ key, value, timestamp, partition, offset, headers })
-          const row = (decoded instanceof Promise ? await decoded : decoded) as Row | undefined
-          if (row !== undefined) rows.push(row)
+          for (const row of (decoded instanceof Promise ? await decoded : decoded) as Row[]) rows.push(row)
         } catch (cause) {
           // An outage of the registry says nothing about the record, so skipping it would lose data.
           if (isTransientFailure(cause))

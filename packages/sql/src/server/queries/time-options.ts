@@ -16,7 +16,10 @@ export function chooseTimeOptions(
   target: Source | undefined,
 ): Partial<KafkaStreamsOptions> {
   const mayBeLocal = ({ declaration, timestamp, topic }: Source) =>
-    declaration !== undefined && (timestamp !== undefined || isWrittenTopic?.(topic))
+    declaration !== undefined &&
+    (timestamp === undefined
+      ? isWrittenTopic?.(topic)
+      : declaration.columns.some(({ name, type }) => name === timestamp.name && !('isInstant' in type)))
   const readsLocalTimes =
     step !== undefined && listSteps(step).some((one) => one.kind === 'source' && mayBeLocal(one.source))
   const chosen = target === undefined && readsLocalTimes ? 'all' : settings.get(TIME_HEADER_SETTING)

@@ -6,6 +6,7 @@ import {
   PREAGGREGATE_SETTING,
   TABLES_FIRST_SETTING,
   TIME_HEADER_SETTING,
+  TIME_ZONE_SETTING,
 } from '../../catalog/command.ts'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { DEFAULT_MEMORY_BYTES, MEMORY_SETTING } from '../../run/row-pipeline.ts'
@@ -243,6 +244,9 @@ export const querySettings = {
     false,
     "Fails a query when one key's DECIMAL sum does not fit in its type, as ksqlDB does, instead of logging it and emitting null.",
   ),
+  [TIME_ZONE_SETTING]: optionalText(
+    "The time zone in which Flink's dialect shows a `TIMESTAMP_LTZ` and aligns its windows. The default is UTC. `table.local-time-zone` is the same setting.",
+  ),
   [DIALECT_SETTING]: choice(
     ['ksqldb', 'flink'],
     'ksqldb',
@@ -397,6 +401,7 @@ export const RESTRICTING_SETTINGS = [
 export const settingAliases: ReadonlyMap<string, string> = new Map([
   ['defaults', DEFAULTS_SETTING],
   ['ksql.streams.defaults', DEFAULTS_SETTING],
+  ['table.local-time-zone', TIME_ZONE_SETTING],
   ['max.push.queries', 'ksql.max.push.queries'],
   ['ksql.streams.cache.max.bytes.buffering', 'ksql.streams.statestore.cache.max.bytes'],
   ['ksql.streams.consumer.auto.offset.reset', 'ksql.streams.auto.offset.reset'],

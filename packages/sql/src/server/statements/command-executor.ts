@@ -22,7 +22,7 @@ import { openStaging } from '../rebuild/staging.ts'
 import type { ServiceContext } from '../service-context.ts'
 import { ServiceError } from '../service-error.ts'
 import type { Entity } from './entity.ts'
-import { withFlinkGuarantee } from './flink-guarantee.ts'
+import { listQueryWarnings, withFlinkGuarantee } from './flink-guarantee.ts'
 import type { Session } from './session.ts'
 import { TopicDeletions } from './topic-deletions.ts'
 
@@ -106,7 +106,9 @@ export class CommandExecutor {
     if (entry === undefined && ['createSource', 'createAs', 'flinkTable', 'createView'].includes(statement.kind))
       return { '@type': 'warning_entity', message }
     const commandStatus = { status: 'SUCCESS', message, queryId: entry?.queryId ?? null }
-    return { '@type': 'currentStatus', commandId, commandStatus, commandSequenceNumber: offset }
+    const query = entry && queryOf(entry.change)
+    const warnings = listQueryWarnings(query ? [query] : [], settings)
+    return { '@type': 'currentStatus', commandId, commandStatus, commandSequenceNumber: offset, warnings }
   }
 
   /** Throws unless the user may pause, resume or end the query. */

@@ -46,3 +46,10 @@ export function warnOfGuarantees({ id, plan }: PersistentQuery, settings: SqlSet
     name in settings.forPlans ? [] : `Unlike in Flink, ${text}`,
   )
 }
+
+/** Returns those warnings in the form of a response. */
+export function listQueryWarnings(queries: readonly PersistentQuery[], settings: SqlSettings) {
+  return queries.flatMap((query) =>
+    warnOfGuarantees(query, settings.withStored(query.settings)).map((text) => ({ message: `${query.id}: ${text}` })),
+  )
+}

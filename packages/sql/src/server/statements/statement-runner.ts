@@ -21,6 +21,7 @@ import { CommandExecutor } from './command-executor.ts'
 import { Connectors } from './connectors.ts'
 import { Descriptions } from './descriptions.ts'
 import type { Entity } from './entity.ts'
+import { listQueryWarnings } from './flink-guarantee.ts'
 import {
   describeFunction,
   listFunctions,
@@ -86,7 +87,12 @@ export class StatementRunner {
           message: `${name} has no effect. ${settingsWithoutEffect.get(name)}`,
         }))
         if (entity !== undefined)
-          entities.push({ '@type': entity['@type'], statementText: source.text, ...(entity as object), warnings })
+          entities.push({
+            '@type': entity['@type'],
+            statementText: source.text,
+            ...(entity as object),
+            warnings: warnings.concat((entity.warnings as typeof warnings | undefined) ?? []),
+          })
       } catch (error) {
         throw new StatementError(
           showTodaysForm(hideSuggestion(error, this.#parts.context), source),
@@ -243,18 +249,19 @@ export class StatementRunner {
   async #listQueries(isExtended: boolean): Promise<Entity> {
     const descriptions = await this.#describe()
     const persistent = [...descriptions.catalog.queries.values()]
+    const warnings = listQueryWarnings(persistent, this.#parts.context.settings)
     if (!isExtended) {
       const queries = [
         ...persistent.map((query) => descriptions.summarizeQuery(query)),
         ...this.#ownPushQueries.map((push) => descriptions.summarizePush(push)),
       ]
-      return { '@type': 'queries', queries }
+      return { '@type': 'queries', queries, warnings }
     }
     const queryDescriptions = [
       ...persistent.map((query) => descriptions.describeQuery(query)),
       ...this.#ownPushQueries.map((push) => descriptions.describePush(push, push.plan)),
     ]
-    return { '@type': 'query_descriptions', queryDescriptions }
+    return { '@type': 'query_descriptions', queryDescriptions, warnings }
   }
 
   async #explainQuery({ queryId, position }: StatementOf<'explainQuery'>): Promise<object> {

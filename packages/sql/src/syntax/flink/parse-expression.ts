@@ -169,8 +169,9 @@ export class FlinkExpressions implements ExpressionForms {
       this.#closed(keywords.flatMap((keyword) => (tokens.acceptOne(keyword, ',') ? [value()] : [])))
     switch (name) {
       case 'CAST':
-      case 'TRY_CAST':
         return this.#closed(this.#cast())
+      case 'TRY_CAST':
+        return this.#closed({ ...this.#cast(), isTry: true } as Expression)
       case 'EXTRACT':
         return callOf(name, stringOf(parseUnit(tokens, FIELDS_OF_TIMES)), ...after('FROM'))
       case 'TIMESTAMPADD':

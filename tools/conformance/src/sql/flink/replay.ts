@@ -50,6 +50,7 @@ async function runOnOttla(one: FlinkCase, input: readonly TextRecord[]): Promise
 function toPlain(value: unknown): unknown {
   if (value instanceof Date) return value.getTime()
   if (value instanceof Map) return [...value].sort(([a], [b]) => (a < b ? -1 : 1)).map(toPlain)
+  if (typeof value === 'number' && !Number.isFinite(value)) return String(value)
   if (typeof value === 'bigint') return Number(value)
   return typeof value === 'object' && value !== null ? Object.values(value).map(toPlain) : value
 }
