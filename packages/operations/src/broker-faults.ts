@@ -1,8 +1,8 @@
 import type { Client } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { asExtension, extensionIn, KafkaError } from '@ottla/protocol'
+import { brokerFaultQuery, brokerFaultReport } from '@ottla/protocol/internal'
 import { describeClusterApi } from '@ottla/protocol/messages'
-import { brokerFaultQuery, brokerFaultReport } from '@ottla/protocol/records'
 
 const TIMEOUT_MS = 3_000
 const VERSION_WITH_FENCED = 2

@@ -48,7 +48,7 @@ export function generate(schema: Schema): Map<string, string> {
     ['records', 'schema/records'],
   ] as const) {
     const prefix = `packages/protocol/src/generated/${folder}/`
-    const members = [...files].filter(([path]) => path.startsWith(prefix))
+    const members = [...files].filter(([path]) => path.startsWith(prefix) && !path.endsWith('/internal.ts'))
     const lines = members.map(([path, code]) => reexport(path.slice(prefix.length), code))
     source(`${folder}/index.ts`, from, lines.join('\n'))
   }

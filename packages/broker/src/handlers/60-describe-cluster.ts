@@ -1,7 +1,7 @@
 import { endpointOf, liveEndpoint } from '@ottla/metadata'
 import { asExtension, errorCodes, hasExtension } from '@ottla/protocol'
+import { brokerFaultQuery, brokerFaultReport } from '@ottla/protocol/internal'
 import { type DescribeClusterRequest, type DescribeClusterResponse, describeClusterApi } from '@ottla/protocol/messages'
-import { brokerFaultQuery, brokerFaultReport } from '@ottla/protocol/records'
 import { describeFault } from '../faults/broker-fault.ts'
 import { CLUSTER_NAME } from '../security/authorizer.ts'
 import type { NodeContext } from '../server/context.ts'

@@ -76,20 +76,6 @@ export const writeFailureReport = record({
   fields: [field('message', 'string', '0+')],
 })
 
-export const brokerFaultQuery = record({
-  name: 'BrokerFaultQuery',
-  about: 'Ottla only, in a DescribeCluster request: asks a broker whether it is half broken.',
-  ...extension,
-  fields: [],
-})
-
-export const brokerFaultReport = record({
-  name: 'BrokerFaultReport',
-  about: 'Ottla only, in a DescribeCluster response: the fault of this broker, and what it does about it.',
-  ...extension,
-  fields: [field('message', 'string', '0+')],
-})
-
 export const tieringQuery = record({
   name: 'TieringQuery',
   about: 'Ottla only, in a DescribeLogDirs request: asks for the state of tiered storage.',

@@ -186,11 +186,6 @@ const balancerReportFields: StructFields = [
   { name: 'deadBrokers', from: 0, to: 0 },
   { name: 'moves', from: 0, to: 0, fields: balancerReportReportedMoveFields },
 ]
-const brokerFaultQueryFields: StructFields = [
-]
-const brokerFaultReportFields: StructFields = [
-  { name: 'message', from: 0, to: 0 },
-]
 const deliveryFailureFields: StructFields = [
   { name: 'message', from: 0, to: 0 },
 ]
@@ -293,6 +288,11 @@ const requestHeaderFields: StructFields = [
 ]
 const responseHeaderFields: StructFields = [
   { name: 'correlationId', from: 0, to: 1 },
+]
+const brokerFaultQueryFields: StructFields = [
+]
+const brokerFaultReportFields: StructFields = [
+  { name: 'message', from: 0, to: 0 },
 ]
 const linkChangeSourceSettingFields: StructFields = [
   { name: 'name', from: 0, to: 0 },
@@ -1091,8 +1091,6 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   DefaultPrincipalData: defaultPrincipalDataFields,
   BalancerQuery: balancerQueryFields,
   BalancerReport: balancerReportFields,
-  BrokerFaultQuery: brokerFaultQueryFields,
-  BrokerFaultReport: brokerFaultReportFields,
   DeliveryFailure: deliveryFailureFields,
   DeliveryLimit: deliveryLimitFields,
   DeliveryLimitQuery: deliveryLimitQueryFields,
@@ -1112,6 +1110,8 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   WriteFailureReport: writeFailureReportFields,
   RequestHeader: requestHeaderFields,
   ResponseHeader: responseHeaderFields,
+  BrokerFaultQuery: brokerFaultQueryFields,
+  BrokerFaultReport: brokerFaultReportFields,
   LinkChange: linkChangeFields,
   LinkChangeResult: linkChangeResultFields,
   LinkCommand: linkCommandFields,

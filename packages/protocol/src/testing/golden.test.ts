@@ -43,8 +43,6 @@ it('cover every version of every message of Kafka', () => {
   expect(missing).toEqual([
     'BalancerQuery 0',
     'BalancerReport 0',
-    'BrokerFaultQuery 0',
-    'BrokerFaultReport 0',
     'DeliveryFailure 0',
     'DeliveryLimit 0',
     'DeliveryLimitQuery 0',
@@ -72,6 +70,8 @@ it('cover every version of every message of Kafka', () => {
     'TieringQuery 0',
     'TieringReport 0',
     'WriteFailureReport 0',
+    'BrokerFaultQuery 0',
+    'BrokerFaultReport 0',
   ])
 })
 

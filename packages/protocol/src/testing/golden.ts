@@ -1,5 +1,6 @@
 import * as messages from '../generated/messages/index.ts'
 import * as records from '../generated/records/index.ts'
+import * as internal from '../generated/records/internal.ts'
 import type { MessageCodec } from '../message.ts'
 import { Reader } from '../reader.ts'
 import type { UnknownTag } from '../unknown-tag.ts'
@@ -52,7 +53,7 @@ const otherFields: Readonly<Record<string, Readonly<Record<string, string>>>> = 
 }
 
 const codecs = new Map(
-  Object.values<unknown>({ ...messages, ...records })
+  Object.values<unknown>({ ...messages, ...records, ...internal })
     .filter(isCodec)
     .map((codec) => [codec.name, codec]),
 )

@@ -71,8 +71,6 @@ export {
 export {
   balancerQuery,
   balancerReport,
-  brokerFaultQuery,
-  brokerFaultReport,
   deliveryFailure,
   deliveryLimit,
   deliveryLimitQuery,
@@ -94,8 +92,6 @@ export {
   type BalancerReport,
   type BalancerReportReportedMove,
   type BalancerReportReportedDrain,
-  type BrokerFaultQuery,
-  type BrokerFaultReport,
   type DeliveryFailure,
   type DeliveryLimit,
   type DeliveryLimitQuery,

@@ -1,0 +1,1 @@
+export { brokerFaultQuery, brokerFaultReport } from './generated/records/internal.ts'
