@@ -238,6 +238,44 @@ describe('without sign-in', () => {
     expect(await own.read('failed-connectors')).toMatchObject([{ health: 'FAILED' }, { health: 'DEGRADED' }])
   })
 
+  it('shows up to which time of the source each table of a sync is complete', async () => {
+    const states = {
+      cascaded: { state: 'streaming', stale: true, complete_ms: 1000 },
+      current: { state: 'streaming' },
+      first: { state: 'reading' },
+      lagging: { state: 'streaming' },
+      merging: { state: 'streaming', complete_ms: 2000 },
+    }
+    const topics = Object.keys(states)
+    succeeded(await client.admin.topics.create(topics.map((name) => ({ name }))))
+    const value = JSON.stringify({ payload: { source: { ts_ms: 5000 } } })
+    await client.produce('lagging', [{ value }])
+    await client.produce('merging', [{ value, headers: [{ key: '__ottla.read', value: 'r1.7' }] }])
+    const offsets = [
+      ...Object.entries(states).map(([table, state]) => ({ partition: { table }, offset: { topic: table, ...state } })),
+      { partition: { progress: 'log' }, offset: { complete_ms: 9000 } },
+      { partition: { list: 'skipped' }, offset: { reasons: '[["cache","it is unlogged"]]' } },
+    ]
+    const worker = createServer(({ url }, response) => {
+      response.writeHead(200, { 'content-type': 'application/json', connection: 'close' })
+      response.end(JSON.stringify({ gaps: [], offsets: url?.includes('-source/') ? offsets : [] }))
+    })
+    const port = await listenLocally(worker)
+    onTestFinished(() => void worker.close())
+    const own = await ownConsole(disk, { connectUrl: `http://127.0.0.1:${port}` })
+    await expect
+      .poll(() => own.read('sync-tables', { name: 'shop' }), WITHIN)
+      .toMatchObject([
+        { table: 'cascaded', state: 'behind', completeMs: 1000 },
+        { table: 'current', lag: 0, completeMs: 9000 },
+        { table: 'first', completeMs: null },
+        { table: 'lagging', lag: 1, completeMs: 5000 },
+        { table: 'merging', completeMs: 2000 },
+        { table: 'cache', state: 'not copied', reason: 'it is unlogged' },
+      ])
+    succeeded(await client.admin.topics.delete(topics))
+  })
+
   it('imports a spreadsheet in UTF-16, and nothing of a file with a wrong line', async () => {
     const send = (format: string, bytes: Buffer) =>
       served.ask('/api/import-messages', {

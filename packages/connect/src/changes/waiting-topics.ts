@@ -9,24 +9,26 @@ const RETRY_MS = 3000
 /** The topics whose next record has to change a table that a reader holds on to. Their records stay in Kafka meanwhile. */
 export class WaitingTopics {
   readonly #context: SinkContext
-  readonly #paused = new Map<string, { readonly position: PartitionOffset; readonly retryAtMs: number }>()
+  readonly #paused = new Map<string, { readonly position: PartitionOffset; readonly isDue: () => boolean }>()
 
   constructor(context: SinkContext) {
     this.#context = context
   }
 
-  covers({ originalTopic }: SinkRecord): boolean {
+  covers({ originalTopic }: Pick<SinkRecord, 'originalTopic'>): boolean {
     return this.#paused.has(originalTopic)
   }
 
-  async wait(record: SinkRecord, { message, isBrief }: TableBlockedError): Promise<void> {
+  async wait(record: SinkRecord, { message, isBrief, isOver }: TableBlockedError): Promise<void> {
     const context = this.#context
     const position = positionOf(record)
     const { topic, offset } = position
     context.pause([position])
     context.seek([position])
-    this.#paused.set(topic, { position, retryAtMs: context.platform.clock.monotonicMs() + RETRY_MS })
-    if (isBrief) return context.logger.info({ topic, reason: message }, 'a table waits for the queries that use it')
+    const { clock } = context.platform
+    const retryAtMs = clock.monotonicMs() + RETRY_MS
+    this.#paused.set(topic, { position, isDue: isOver ?? (() => clock.monotonicMs() >= retryAtMs) })
+    if (isBrief) return context.logger.info({ topic, reason: message }, 'a table waits')
     const note = await context.notes?.read(stopNoteOf(topic))
     if (note?.waits_at === offset) return
     context.reportGap?.({
@@ -48,8 +50,8 @@ export class WaitingTopics {
 
   /** Call it only after a batch, whose later records would otherwise overtake the one that waits. */
   retryDue(): void {
-    for (const [topic, { position, retryAtMs }] of this.#paused) {
-      if (this.#context.platform.clock.monotonicMs() < retryAtMs) continue
+    for (const [topic, { position, isDue }] of this.#paused) {
+      if (!isDue()) continue
       this.#paused.delete(topic)
       this.#context.resume([position])
     }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { backoffAfter, Mutex, maxOf, noteSituation, type Platform, pushAll } from '@ottla/platform'
 import { applyCommit } from '../catalog/apply-commit.ts'
 import { type Catalog, ConflictError, type TableCommit, type TableName, type TableUpdate } from '../catalog/catalog.ts'
@@ -168,16 +169,20 @@ export class Table {
   /** Returns false, with refreshed metadata, if the schema is no longer that of `base`. */
   changeSchema(base: TableMetadata, schema: TableSchema, lastColumnId: number): Promise<boolean> {
     const id = maxOf(base.schemas.map((each) => each['schema-id'])) + 1
+    // Java's catalogs reuse the ID of an equal schema, and the snapshots of a draft have to know that ID in advance.
+    const equal = this.isDraft ? base.schemas.find(({ fields }) => isDeepStrictEqual(fields, schema.fields)) : undefined
     return this.#mutex.runExclusive(async () => {
       const isChanged = await this.#send({
         requirements: [
           { type: 'assert-current-schema-id', 'current-schema-id': base['current-schema-id'] },
           { type: 'assert-last-assigned-field-id', 'last-assigned-field-id': base['last-column-id'] },
         ],
-        updates: [
-          { action: 'add-schema', schema: { ...schema, 'schema-id': id }, 'last-column-id': lastColumnId },
-          { action: 'set-current-schema', 'schema-id': -1 },
-        ],
+        updates: equal
+          ? [{ action: 'set-current-schema', 'schema-id': equal['schema-id'] }]
+          : [
+              { action: 'add-schema', schema: { ...schema, 'schema-id': id }, 'last-column-id': lastColumnId },
+              { action: 'set-current-schema', 'schema-id': -1 },
+            ],
       })
       if (!isChanged) await this.#load()
       return isChanged

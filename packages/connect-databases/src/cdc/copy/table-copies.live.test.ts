@@ -254,6 +254,30 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       },
     )
 
+    it('lets no chunk overwrite a change that was made after its query', async () => {
+      await repair()
+      // The first chunk is read together with the read's first event.
+      while (scene.countReads('t') === 1) await scene.step()
+      await run(source, 'UPDATE t SET b = -1 WHERE id = 1', 'DELETE FROM t WHERE id = 2')
+      await expectCopy()
+    })
+
+    if (to === 'PostgreSQL')
+      it('writes other tables while it removes the old rows of one', async () => {
+        await run(
+          target,
+          'INSERT INTO t (id) VALUES (-1)',
+          `CREATE FUNCTION await_u() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+            WHILE NOT EXISTS (SELECT FROM pg_class WHERE relname = 'u') LOOP PERFORM pg_sleep(0.05); END LOOP; RETURN OLD; END $$`,
+          'CREATE TRIGGER slow BEFORE DELETE ON t FOR EACH ROW EXECUTE FUNCTION await_u()',
+        )
+        await repair()
+        await stepUntilRead(ROW_COUNT)
+        await run(source, 'INSERT INTO t (id) VALUES (100)', 'CREATE TABLE u (id int PRIMARY KEY)')
+        await expectCopy()
+        expect(scene.worker.gaps).toEqual([])
+      })
+
     if (from === to)
       it('keeps the types of columns, also of those that are added with a default', async () => {
         if (isPostgres) {
@@ -340,7 +364,7 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
         expect(scene.countReads('t')).toBe(1)
       })
 
-      it('finishes a read whose end a task of an earlier release has consumed', async () => {
+      it('finishes a read whose end a task of an earlier release has consumed', { tags: 'release' }, async () => {
         await run(target, 'INSERT INTO t (id) VALUES (-1)')
         await repair()
         await stepUntilRead(5)

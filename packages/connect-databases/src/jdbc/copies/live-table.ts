@@ -1,7 +1,14 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { ROW_NUMBER } from '@ottla/connect/formats'
 import { IncompleteCopyError, type ReadStep, TableBlockedError } from '@ottla/connect/internal/changes'
-import { type Column, qualifiedName, queryTexts, quoteTable, type TableName } from '../../sql/database.ts'
+import {
+  type Column,
+  qualifiedName,
+  queryTexts,
+  quoteTable,
+  type Statement,
+  type TableName,
+} from '../../sql/database.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import type { JdbcDatabase } from '../jdbc-database.ts'
 import { type DeclaredColumn, type LayoutDifference, targetDdl } from './target-ddl.ts'
@@ -118,13 +125,21 @@ export class LiveTable {
     ])
   }
 
-  async finishRead({ mode }: TrackedRead): Promise<void> {
+  async finishRead({ id, mode }: TrackedRead): Promise<void> {
+    // A task that has lost its topic must not take the work table of a later read for complete.
+    const fence = {
+      sql: `UPDATE ${this.#quote(this.state)} SET step = step + 1 WHERE id = ${this.#database.dialect.literal(id)}`,
+      onNoRows: () => {
+        throw new SqlError(`another task has begun a read of ${qualifiedName(this.name)}`, { kind: 'transient' })
+      },
+    }
     const difference = await this.#compare()
     const [target, work] = [this.#quote(this.name), this.#quote(this.work)]
     const names = difference.wanted.map(({ name }) => this.#database.dialect.quote(name))
     if (mode === 'merge') {
       const isSame = names.map((name) => `${work}.${name} = ${target}.${name}`).join(' AND ')
       return this.#run([
+        fence,
         `DELETE FROM ${target} WHERE NOT EXISTS (SELECT 1 FROM ${work} WHERE ${isSame})`,
         ...this.#cleanUp,
       ])
@@ -136,7 +151,7 @@ export class LiveTable {
       hasOtherKey || dropped.length + added.length + retyped.length > 0
         ? await this.#ddl.rebuild(rebuild, await this.#database.connection())
         : [`DELETE FROM ${target}`, fill(this.name)]
-    await this.#run([...statements, ...this.#cleanUp])
+    await this.#run([fence, ...statements, ...this.#cleanUp])
   }
 
   get #ddl() {
@@ -227,11 +242,11 @@ export class LiveTable {
     }))
   }
 
-  async #run(statements: readonly string[]): Promise<void> {
+  async #run(statements: readonly (string | Statement)[]): Promise<void> {
     if (statements.length === 0) return
     try {
       await (await this.#database.connection()).write(
-        [...this.#ddl.limitLockWait, ...statements].map((sql) => ({ sql })),
+        [...this.#ddl.limitLockWait, ...statements].map((sql) => (typeof sql === 'string' ? { sql } : sql)),
       )
     } catch (error) {
       if (!(error instanceof SqlError)) throw error

@@ -120,13 +120,13 @@ export class JdbcSinkTask implements SinkTask {
     await Promise.all([this.#core.open(partitions), this.#copies?.open(partitions)])
   }
 
-  close(partitions: readonly TopicPartition[]): void {
+  async close(partitions: readonly TopicPartition[]): Promise<void> {
     this.#core.close(partitions)
-    this.#copies?.close(partitions)
+    await this.#copies?.close(partitions)
   }
 
-  stop(): Promise<void> {
-    return this.#database.disconnect()
+  async stop(): Promise<void> {
+    await Promise.all([this.#database.disconnect(), this.#copies?.stop()])
   }
 
   /** An outage counts only when there is something to write. */
@@ -242,9 +242,12 @@ export class JdbcSinkTask implements SinkTask {
         await copies.alter(unwrap(record, { ...alteration, kind: 'truncate', replacement }), alteration)
         await this.#reset()
       },
-      finishRead: async (record, change) => {
-        if (await copies.finishRead(unwrap(record, change))) await this.#reset()
-      },
+      // A failure counts as the table's own only while the task has a new connection.
+      finishRead: (record, change) =>
+        copies.finishRead(unwrap(record, change), async () => {
+          await this.#reset()
+          await this.#database.connection()
+        }),
     }
   }
 

@@ -10,8 +10,9 @@ import {
 } from '@ottla/connect/internal/changes'
 import type { TableName } from '../../sql/database.ts'
 import { droppedError, LiveTable, type TrackedRead, type WantedTable } from '../copies/live-table.ts'
+import { SlowChanges } from '../copies/slow-changes.ts'
 import { targetDdl } from '../copies/target-ddl.ts'
-import type { JdbcDatabase } from '../jdbc-database.ts'
+import { JdbcDatabase } from '../jdbc-database.ts'
 import { fieldsOf, type RecordField } from './record-fields.ts'
 import type { RowPlanner } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
@@ -45,6 +46,7 @@ const keyOf = ({ originalTopic, topic }: Pick<SinkRecord, 'originalTopic' | 'top
 /** Follows the reads and migrations of a source with `copy.exact`. Its methods take unwrapped records. */
 export class TargetCopies {
   readonly #parts: Parts
+  readonly #slow: SlowChanges
   readonly #copies = new Map<string, TargetCopy>()
   /** The table that the last read of each assigned topic has filled. */
   readonly #filled = new Map<string, string>()
@@ -53,7 +55,9 @@ export class TargetCopies {
   #counts = new Map<string, number>()
 
   constructor(parts: Parts) {
+    const { settings, context } = parts
     this.#parts = parts
+    this.#slow = new SlowChanges(() => new JdbcDatabase(settings, context, { keepsZero: true }), context.platform.clock)
   }
 
   async open(partitions: readonly TopicPartition[]): Promise<void> {
@@ -66,10 +70,15 @@ export class TargetCopies {
     await Promise.all(Array.from(new Set(partitions.map(({ topic }) => topic)), load))
   }
 
-  close(partitions: readonly TopicPartition[]): void {
+  close(partitions: readonly TopicPartition[]): Promise<void> {
     const topics = new Set(partitions.map(({ topic }) => topic))
     for (const topic of topics) this.#filled.delete(topic)
     for (const key of this.#copies.keys()) if (topics.has(key.split(' ')[0]!)) this.#copies.delete(key)
+    return this.#slow.cancel(topics)
+  }
+
+  stop(): Promise<void> {
+    return this.#slow.cancel()
   }
 
   /** Returns a row's copy, and counts the row. It is a promise only for the first row, and the first delete by a foreign key. */
@@ -117,11 +126,15 @@ export class TargetCopies {
     await this.#forget(row).alter(await this.#describe(row, layout, source))
   }
 
-  /** Returns whether the table had old rows to remove. */
-  async finishRead(row: SinkRecord): Promise<boolean> {
+  /** Calls `beforeChange` if the table has old rows to remove. */
+  async finishRead(row: SinkRecord, beforeChange: () => Promise<void>): Promise<void> {
+    const topic = row.originalTopic
     const { read } = await this.#load(row)
-    if (read !== undefined) await this.#forget(row).finishRead(read)
-    return read !== undefined
+    if (read === undefined) return this.#slow.cancel([topic])
+    const { name } = this.#forget(row)
+    await beforeChange()
+    await this.#slow.finish(topic)
+    await this.#slow.start(topic, (database) => new LiveTable(database, name, topic).finishRead(read))
   }
 
   /** Looks for dropped tables and unfinished reads, which no record reveals if the table has no changes. */
@@ -135,7 +148,7 @@ export class TargetCopies {
     for (const { name } of await connection.listTables()) counts.set(name, (counts.get(name) ?? 0) + 1)
     for (const [topic, name] of this.#filled) {
       const table = this.#tableOf(name)
-      if (core.stopped?.has(topic)) continue
+      if (core.stopped?.has(topic) || core.waiting.covers({ originalTopic: topic })) continue
       const live = new LiveTable(database, table, topic)
       const isUnfollowed =
         counts.has(live.state.name) && !this.#copies.has(keyOf({ originalTopic: topic, topic: name }))

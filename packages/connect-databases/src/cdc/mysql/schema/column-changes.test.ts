@@ -1,0 +1,33 @@
+import { expect, test } from 'vitest'
+import { Catalog } from './catalog.ts'
+import { applyStatement } from './ddl-statements.ts'
+
+function alter(clauses: string) {
+  const catalog = new Catalog('utf8mb4', 0)
+  applyStatement(catalog, 'CREATE TABLE t (id int PRIMARY KEY, a int, b int)', 'shop')
+  const { columns, failure } = applyStatement(catalog, `ALTER TABLE t ${clauses}`, 'shop')
+  expect(failure).toBeUndefined()
+  return columns
+}
+
+test('describes added, renamed and dropped columns', () => {
+  expect(alter(`ADD c int, ADD d char(3) DEFAULT 'x' NOT NULL FIRST, RENAME COLUMN a TO e, DROP b`)).toEqual({
+    renames: new Map([['e', 'a']]),
+    filled: ['d'],
+  })
+})
+
+test.each([
+  'ADD c int NOT NULL',
+  'ADD c int DEFAULT (a + 1)',
+  `ADD c timestamp DEFAULT '2024-01-01'`,
+  `ADD c char(3) DEFAULT 'x '`,
+  String.raw`ADD c char(3) DEFAULT '\n'`,
+  `ADD c char(3) DEFAULT 'x' 'y'`,
+  `ADD c enum('x') DEFAULT 'X'`,
+  'ADD c int, ALTER c SET DEFAULT 1',
+  'ADD c int, MODIFY a bigint',
+  'DROP a, ADD A int',
+  'RENAME COLUMN a TO b, RENAME COLUMN b TO a',
+  'RENAME COLUMN id TO code',
+])('leaves %s to a read', (clauses) => expect(alter(clauses)).toBeUndefined())
