@@ -46,6 +46,9 @@ const STATEMENTS = [
     'INSERT INTO ledger SELECT * FROM staff',
     'ALTER STREAM ledger ADD COLUMN n INT',
     'ALTER STREAM staff SWAP WITH ledger',
+    'REBUILD TABLE totals',
+    'REBUILD PARTIAL TABLE totals AS SELECT * FROM staff',
+    'REBUILD TABLE staff AS SELECT * FROM ledger',
   ],
   ...[
     'DROP STREAM orders',
