@@ -12,7 +12,16 @@ const ZERO = 0x30
 export const LEAD_KEY = 'lead:'
 
 export function createTimeHeader(timeMs: number): RecordHeader {
-  return { key: TIME_HEADER, value: Buffer.from(String(timeMs), 'latin1') }
+  // V8 prints such a number as a double, which costs more than the rest of the header.
+  let length = 1
+  for (let limit = 10; limit <= timeMs; limit *= 10) length++
+  const value = new Uint8Array(length)
+  for (let rest = timeMs; length > 0; ) {
+    const next = Math.floor(rest / 10)
+    value[--length] = ZERO + (rest - next * 10)
+    rest = next
+  }
+  return { key: TIME_HEADER, value }
 }
 
 /** Removes the header, so that it cannot reach a result with another time, and returns its time. A malformed one stays. */

@@ -4,6 +4,9 @@ import type { SinkRecord } from '../../runtime/task-host.ts'
 import { createTimeHeader } from '../../runtime/time-header.ts'
 import type { Instance } from '../instance.ts'
 
+/** An internal record of at most this age keeps its timestamp, which saves the header while the application keeps up. */
+const RECENT_MS = 60_000
+
 /** Implements `event.time.header`: gives records the time of writing, and moves their event time into a header. */
 export class WriteTimes {
   readonly #clock: Clock
@@ -28,7 +31,8 @@ export class WriteTimes {
     if (!Number.isSafeInteger(timeMs) || timeMs < 0) return record
     if (this.#keepsResults && target?.isInternal === false) return record
     const timestampMs = this.#clock.now()
-    if (timeMs <= timestampMs && this.#purged.has(topic)) return record
+    const isRecent = target?.isInternal !== false && timeMs >= timestampMs - RECENT_MS
+    if (timeMs <= timestampMs && (isRecent || this.#purged.has(topic))) return record
     if (timeMs !== this.#last.timeMs) this.#last = { timeMs, headers: [createTimeHeader(timeMs)] }
     const headers = record.headers.length === 0 ? this.#last.headers : record.headers.concat(this.#last.headers)
     return { target, key, value, headers, timestampMs, partition, source }
