@@ -66,7 +66,11 @@ async function startCluster(store: Record<string, string>, format: { release?: s
   onTestFinished(stop)
   const { id = '' } = await eventually(() => client.topic('__remote_log_metadata', { allowAutoTopicCreation: false }))
   const snapshot = join(store['remote.log.storage.url']!, 'ottla-clusters', id)
-  const readParts = () => readdirSync(snapshot).map((name) => readFileSync(join(snapshot, name), 'latin1'))
+  /** A round writes the metadata last, so this throws until the first round has ended. */
+  const readParts = () =>
+    ['metadata', ...readdirSync(snapshot).filter((name) => /^(offsets|records)-[^.]+$/.test(name))].map((name) =>
+      readFileSync(join(snapshot, name), 'latin1'),
+    )
   const overrides = Object.entries(store).flatMap((entry) => ['--override', entry.join('=')])
   const ottla = (...args: string[]) => runOttla(...args, '-b', disk.bootstrap)
   return {
