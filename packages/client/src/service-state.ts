@@ -163,8 +163,12 @@ export function findStatelessGroups(groupIds: readonly string[], uncopiedTopics:
 
 type Selection = Readonly<Record<'topics' | 'groupIds', readonly string[]>>
 
-/** A changelog is named APPLICATION-STORE-changelog, and both names can have dashes. */
-function listChangelogOwners(topics: readonly string[]): Set<string> {
+/**
+ * Returns the possible owners of the changelogs. One is named APPLICATION-STORE-changelog, and both names can have dashes.
+ *
+ * @internal
+ */
+export function listChangelogOwners(topics: readonly string[]): Set<string> {
   return new Set(
     topics
       .filter((topic) => topic.endsWith('-changelog'))
@@ -201,3 +205,10 @@ export function planLastSchemaIds(
   }
   return lastIds
 }
+
+/**
+ * The header that marks the records which a restore has written to Connect's topics.
+ *
+ * @internal
+ */
+export const RESTORED_HEADER = 'ottla.restored'

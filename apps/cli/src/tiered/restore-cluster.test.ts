@@ -173,7 +173,7 @@ it.each(['encrypted', 'unencrypted', 'none'] as const)(
     // The broker already has a block of the ids that the lost cluster's producers use.
     const newProducerId = async (name: string) => succeeded(await next.admin.transactions.fence([name]))[0]!.producerId
     expect(await newProducerId('before')).toBeLessThan(1_000)
-    const { code, err } = await next.restore()
+    const { code, err } = await next.restore('--keep-offsets', '*')
     expect(code, err).toBe(0)
     expect(await newProducerId('after')).toBeGreaterThan(2 ** 46)
     expect(err).toContain('not in the snapshot: the setting log.cleaner.threads of broker 1')
@@ -198,6 +198,51 @@ it.each(['encrypted', 'unencrypted', 'none'] as const)(
     await next.logIn('new')
   },
 )
+
+it('moves groups back to before the results that were lost, unless they are exempt or have state', async () => {
+  const store = makeStore('none')
+  const old = await startCluster(store)
+  const configs = { 'remote.storage.enable': 'true', 'segment.ms': '200' }
+  for (const name of ['orders', 'invoices']) await old.admin.createTopic({ name, partitions: 1, configs })
+  await old.admin.createTopic({ name: 'totals-sums-changelog', partitions: 1 })
+  const write = (topic: string, ids: string) =>
+    old.client.produce(
+      topic,
+      [...ids].map((value) => ({ value })),
+    )
+  const commit = async (offset: number, groupIds: string[]) => {
+    for (const id of groupIds) await old.admin.groups.commit(id, [{ topic: 'orders', partition: 0, offset }])
+    await old.untilSaved()
+  }
+  await write('orders', 'abcde')
+  await write('invoices', 'ab')
+  await commit(2, ['billing', 'mail', 'totals'])
+  await eventually(async () => {
+    const status = JSON.parse((await old.ottla('tiered', 'status', '-o', 'json')).out)
+    expect(status).toMatchObject([{ remoteSegments: 1 }, { remoteSegments: 1 }])
+  })
+  // A topic with the default segment.ms stays on the broker.
+  await old.admin.createTopic({ name: 'refunds', partitions: 1, configs: { 'remote.storage.enable': 'true' } })
+  await old.untilSaved()
+  await write('refunds', 'cde')
+  const groupIds = ['billing', 'late', 'mail', 'totals']
+  await commit(5, groupIds)
+  await old.stop()
+
+  const next = await startCluster(store)
+  expect((await next.restore('--keep-offsets', 'mial')).err).toContain('has no such group')
+  const { err } = await next.restore('--keep-offsets', 'mail', '--dry-run')
+  expect(err).toContain('The oldest possible loss is in refunds-0')
+  expect(err).toContain('their state cannot go back with them: totals.')
+  expect(await next.restore('--keep-offsets', 'mail')).toMatchObject({ code: 0 })
+  const [billing, ...others] = await Promise.all(
+    groupIds.map(async (id) => (await next.admin.groups.committed(id))[0]!.offset),
+  )
+  expect(others).toEqual([0, 5, 5])
+  // On a slow machine, the history may have been thinned out.
+  expect([0, 2]).toContain(billing)
+  expect(err).toMatch(new RegExp(`billing goes back to .* repeats up to ${5 - billing!} more records`))
+})
 
 it('reports an ambiguous, damaged or incomplete snapshot, and a cluster that is not empty', async () => {
   const store = makeStore('none')
@@ -340,7 +385,7 @@ it('restores queues, statements, connectors and links despite newer rules, and s
 
   const next = await startCluster(store)
   const restore = async (...args: string[]) => {
-    const { code, err } = await next.restore(...args)
+    const { code, err } = await next.restore('--keep-offsets', 'packers', ...args)
     expect(code, err).toBe(0)
     return (await readAll(next.client, 'shop-workers')).map((value) => JSON.parse(value).state ?? value)
   }

@@ -19,6 +19,7 @@ import { withStore } from './store-access.ts'
 
 export interface RestoreClusterOptions extends Omit<RestoreOptions, 'topicId' | 'partitions' | 'config'> {
   readonly snapshot?: string
+  readonly keepOffsets?: readonly string[]
 }
 
 /** Rebuilds an empty cluster from the store. Every step can be repeated, so a second run completes an interrupted one. */
@@ -32,7 +33,7 @@ export function restoreCluster(flags: RestoreClusterOptions): Promise<void> {
       )
     }
     const plan = await withStore(options, async (storage) =>
-      planCluster(storage, await chooseSnapshot(storage, ownId, options.snapshot)),
+      planCluster(storage, await chooseSnapshot(storage, ownId, options.snapshot), options),
     )
     await checkTarget(client, plan, options)
     reportLosses(plan.losses, options)

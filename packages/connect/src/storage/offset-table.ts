@@ -50,6 +50,10 @@ export class OffsetTable {
     return record === undefined ? null : decodeOffsetRecord(record).offset
   }
 
+  isRestored(connector: string, partition: SourcePosition): boolean {
+    return this.#find(connector, partition)?.isRestored === true
+  }
+
   all(connector: string): PlaceOffset[] {
     const records = [...(this.#connectors.get(connector)?.values() ?? [])]
     return records.map(decodeOffsetRecord).map(({ partition, offset }) => ({ partition, offset }))

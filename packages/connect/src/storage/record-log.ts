@@ -4,6 +4,8 @@ export interface TextRecord {
   readonly value: string | null
   /** The partition to write to. By default, the key's hash decides. */
   readonly partition?: number
+  /** Whether the restore of a cluster has written it. */
+  readonly isRestored?: true
 }
 
 /** Receives each record of a log in order. It throws for a record that it cannot parse, which is then skipped. */

@@ -1,5 +1,6 @@
 import { type Client, type Producer, succeeded, type TopicToCreate } from '@ottla/client'
 import { CompactedTopicReader } from '@ottla/client/parts'
+import { RESTORED_HEADER } from '@ottla/client/service-topics'
 import { ConfigError, ConnectError } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import { ensureCompactedTopic } from './ensure-topic.ts'
@@ -63,7 +64,9 @@ export class TopicLog implements RecordLog {
       apply: (record) => {
         const { value, offset } = record
         const key = record.key === null ? '' : decoder.decode(record.key)
-        if (this.#keys.accept(key, record)) this.#apply({ key, value: value && decoder.decode(value) }, offset)
+        if (!this.#keys.accept(key, record)) return
+        const isRestored = record.headers.some((header) => header.key === RESTORED_HEADER)
+        this.#apply({ key, value: value && decoder.decode(value), ...(isRestored && { isRestored }) }, offset)
       },
     })
   }

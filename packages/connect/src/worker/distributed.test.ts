@@ -198,3 +198,16 @@ test('skips invalid records in the internal topics, and rejects topics that woul
     await client.admin.createTopic({ name: 'i-config', partitions: 2, configs: { 'cleanup.policy': 'compact' } })
     await expect(start('e', [], clusterSettings('i'))).rejects.toThrow('i-config has 2 partitions')
   }))
+
+test('opens a gap for a source that continues at a restored offset', () =>
+  simulateConnect(async (simulated) => {
+    const { client, eventually } = simulated
+    const { a, live } = await twoWorkers(simulated)
+    const offsetOf = (name: string) => ({ key: `["${name}",{"taskId":0}]`, value: '{"last":7}' })
+    const headers = [{ key: 'ottla.restored', value: null }]
+    await client.produce('g-offset', [{ ...offsetOf('restored'), headers }, offsetOf('ordinary')])
+    for (const name of ['restored', 'ordinary']) await a.herder.putConnector(name, { 'connector.class': 'Counting' })
+    await eventually(() => expect(live).toHaveLength(6))
+    await eventually(() => expect(a.herder.status('restored')?.tasks[0]?.trace).toContain('snapshot of a lost cluster'))
+    expect(a.herder.status('ordinary')?.tasks[0]?.trace).toBeUndefined()
+  }))

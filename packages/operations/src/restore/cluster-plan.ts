@@ -1,8 +1,10 @@
 import { pushAll } from '@ottla/platform'
 import { InputError, UsageError } from '@ottla/record-io'
 import type { RemoteStorage } from '@ottla/tiered-storage'
-import { ClusterSnapshot, findStoredTopics, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
-import type { ClusterPlan, PlannedGroup, PlannedTopic } from './plan.ts'
+import { ClusterSnapshot, findStoredTopics, type SnapshotParts } from '@ottla/tiered-storage/recovery'
+import { planGroups } from './group-plan.ts'
+import type { ClusterPlan, PlannedTopic } from './plan.ts'
+import { choosePoints } from './restore-point.ts'
 import { findPart, planServices } from './service-plan.ts'
 import { describeLosses, describeTransactions, planPartitions } from './tiered-topic.ts'
 
@@ -24,7 +26,11 @@ export async function chooseSnapshot(
 }
 
 /** Reads everything that a restore needs from the store, and changes nothing. */
-export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnapshot): Promise<ClusterPlan> {
+export async function planCluster(
+  storage: RemoteStorage,
+  snapshot: ClusterSnapshot,
+  { keepOffsets = [] }: { readonly keepOffsets?: readonly string[] } = {},
+): Promise<ClusterPlan> {
   const losses: string[] = []
   let savedMs = Number.POSITIVE_INFINITY
   const read = async <Name extends keyof SnapshotParts>(name: Name, subject: string) => {
@@ -64,14 +70,11 @@ export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnaps
     )
     topics.set(id, { ...topic, partitions, plans, records, part: findPart(name, records) })
   }
-  const groups = []
-  for (let number = 0; number < metadata.offsetsPartitions; number++) {
-    for (const group of (await read(`offsets-${number}`, `the groups of __consumer_offsets-${number}`)) ?? []) {
-      const offsets = limitOffsets(group.shareOffsets ?? group.offsets, topics)
-      if (offsets.length > 0)
-        groups.push({ groupId: group.groupId, isShare: group.shareOffsets !== undefined, offsets })
-    }
-  }
+  const latest = []
+  for (let number = 0; number < metadata.offsetsPartitions; number++)
+    latest.push((await read(`offsets-${number}`, `the groups of __consumer_offsets-${number}`)) ?? [])
+  const points = await choosePoints(snapshot, topics.values(), metadata.offsetsPartitions)
+  const { groups, notes: groupNotes } = planGroups(latest, points, topics, keepOffsets)
   const unlisted = [...stored.values()]
     .filter(({ topicId }) => !topics.has(topicId))
     .map(({ topic, topicId }) => `the topic ${topic} with the id ${topicId}, which ottla tiered restore can bring back`)
@@ -79,26 +82,7 @@ export async function planCluster(storage: RemoteStorage, snapshot: ClusterSnaps
   const notes = [
     ...describeTransactions([...topics.values()].flatMap(({ plans }) => plans)),
     ...services.notes,
-    ...describeSkips(services.groups),
+    ...groupNotes,
   ]
   return { ...metadata, ...services, notes, savedMs, losses, omitted: [...omitted, ...unlisted, ...services.omitted] }
-}
-
-/** A snapshot can be newer than the last copied segment of a group's output, and nothing records which topics that is. */
-function describeSkips(groups: readonly PlannedGroup[]): string[] {
-  const ids = groups.filter(({ offsets }) => offsets.some(({ offset }) => offset > 0)).map(({ groupId }) => groupId)
-  if (ids.length === 0) return []
-  return [
-    `these groups can skip restored records whose results in other topics were lost: ${ids.join(', ')}. If one writes to topics, move it back with ottla groups reset-offsets before it starts`,
-  ]
-}
-
-/** New records reuse the offsets of the lost ones, so a group that stayed beyond the restored end would skip them. */
-function limitOffsets(offsets: SavedGroup['offsets'], topics: ReadonlyMap<string, PlannedTopic>) {
-  return offsets.flatMap(({ topicId, partition, offset }) => {
-    const topic = topics.get(topicId)
-    if (topic === undefined || partition >= topic.partitions) return []
-    const endOffset = topic.plans.find((plan) => plan.partition.partition === partition)?.endOffset ?? 0
-    return [{ topic: topic.name, partition, offset: Math.min(offset, endOffset) }]
-  })
 }

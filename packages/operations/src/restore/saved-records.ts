@@ -1,6 +1,6 @@
 /** Writes the records of a snapshot back to their topics. */
 import type { Client } from '@ottla/client'
-import { planLastSchemaIds, RESERVED_IDS } from '@ottla/client/service-topics'
+import { planLastSchemaIds, RESERVED_IDS, RESTORED_HEADER } from '@ottla/client/service-topics'
 import { InputError } from '@ottla/record-io'
 import type { SavedRecord } from '@ottla/tiered-storage/recovery'
 import type { PlannedTopic } from './plan.ts'
@@ -11,7 +11,7 @@ interface PresentRecord extends Pick<SavedRecord, 'key' | 'value'> {
 }
 
 /** The header of Connect's restored records. A later run may replace them, but none that a worker has written. */
-const RESTORED = { key: 'ottla.restored', value: null }
+const RESTORED = { key: RESTORED_HEADER, value: null }
 const [PAUSED, STARTED] = ['PAUSED', 'STARTED'].map((state) => encode(JSON.stringify({ state, 'state.v2': state })))
 
 /** Appends the records that the topic does not have yet. */

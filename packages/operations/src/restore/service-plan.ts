@@ -14,7 +14,7 @@ import { readQueries } from './sql-queries.ts'
 const NOTES: Readonly<Record<string, string>> = {
   connectors: 'connectors and tables stay paused until --take-over',
   'source-offsets':
-    'source connectors continue at their saved offsets, and do not send the lost records again. To get those, reset their offsets before --take-over',
+    'source connectors continue at their saved offsets, and do not send the lost records again. Each opens a gap. To get those records, reset their offsets before --take-over',
   'schema-history':
     'before --take-over, point schema.history.internal.kafka.bootstrap.servers of MySQL connectors to this cluster. If a table was altered since the snapshot, reset their offsets too',
   statements: 'SQL queries compute their results again from all restored records, and from no others',

@@ -59,6 +59,11 @@ const positions = {
     'Records may be missing or repeated.',
     'Compare the result with the topic, and reset the offsets if they differ',
   ),
+  SOURCE_AHEAD_OF_RESTORE: possible(
+    'the source has continued at a position from the snapshot of a lost cluster',
+    'The records that it had sent before, and that were not restored, are missing.',
+    'Stop the connector, reset its offsets, and resume it',
+  ),
   OFFSETS_LOST: certain(
     'the committed offset has expired or was deleted',
     'Input is skipped, or counted again.',

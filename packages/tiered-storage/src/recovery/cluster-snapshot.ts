@@ -74,6 +74,20 @@ export interface SavedGroup {
   readonly offsets: readonly { readonly topicId: Uuid; readonly partition: number; readonly offset: number }[]
 }
 
+/** An offset for each partition, by topic id. Null means that the partition's leader did not respond. */
+export type SavedLogOffsets = Readonly<Record<Uuid, readonly (number | null)[]>>
+
+/**
+ * Committed offsets, and the ends of all logs as they were afterwards. Every record that an application wrote before
+ * its commit is therefore below those ends, whatever the clocks and the records' timestamps say.
+ */
+export interface RestorePoint {
+  /** The groups of some partitions of `__consumer_offsets`, or null if that topic did not exist. */
+  readonly groups: Readonly<Record<number, readonly SavedGroup[]>> | null
+  readonly ends: SavedLogOffsets
+  readonly starts: SavedLogOffsets
+}
+
 export interface SavedRecord {
   readonly key: Base64 | null
   readonly value: Base64 | null
@@ -85,6 +99,7 @@ export interface SavedRecord {
 export interface SnapshotParts {
   metadata: SavedMetadata
   [offsetsPartition: `offsets-${number}`]: readonly SavedGroup[]
+  [brokerAndSlot: `points/${string}`]: RestorePoint
   /** Null if the records have turned out to be secrets that the snapshot may not hold. */
   [topicIdAndPartition: `records-${string}`]: readonly SavedRecord[] | null
 }
@@ -121,6 +136,16 @@ export class ClusterSnapshot {
   constructor(storage: RemoteStorage, id: Uuid) {
     this.id = id
     this.#storage = storage
+  }
+
+  /** Lists the restore points, newest first. */
+  async listPoints(): Promise<`points/${string}`[]> {
+    const found = []
+    for await (const { key, modifiedMs } of this.#storage.objects.list(this.#keyOf('points/'))) {
+      const name = /\/points\/([\w-]+)$/.exec(key)?.[1]
+      if (name !== undefined) found.push({ name, modifiedMs })
+    }
+    return found.sort((a, b) => b.modifiedMs - a.modifiedMs).map(({ name }) => `points/${name}` as const)
   }
 
   async write<Name extends keyof SnapshotParts>(

@@ -1,5 +1,6 @@
 export {
   ClusterSnapshot,
+  type RestorePoint,
   type SavedGroup,
   type SavedLink,
   type SavedMetadata,

@@ -31,6 +31,8 @@ export interface RestorePlan {
   readonly damage: readonly string[]
   /** Whether a transactional producer had written to the partition shortly before its last copy. */
   readonly hadTransactions?: boolean
+  /** The first offset of the transactions whose markers were not copied, if there are any. The restore aborts them. */
+  readonly firstAbortedOffset?: number
 }
 
 /** Works out which of a partition's stored segments form its log. This only reads. */
@@ -88,16 +90,18 @@ export async function planRestore(
       segments.unshift({ ...gap, brokerId: RESTORED_BROKER_ID })
     startOffset = Math.max(savedStartOffset, segments[0].startOffset)
   }
-  const hadTransactions = await hasTransactionalProducer(storage, segments.at(-1))
-  return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage, hadTransactions }
+  const transactions = await readTransactions(storage, segments.at(-1))
+  return { partition, info, startOffset, endOffset, epochs, highestEpoch, segments, gaps, damage, ...transactions }
 }
 
-async function hasTransactionalProducer(storage: RemoteStorage, segment: RemoteSegment | undefined): Promise<boolean> {
+async function readTransactions(storage: RemoteStorage, segment: RemoteSegment | undefined) {
   const snapshot = segment && (await unlessDamaged(storage.fetchIndex(segment, 'producerSnapshot')))
   const producers = (snapshot && decodeProducerSnapshot(snapshot)) ?? []
-  return producers.some(
-    ({ coordinatorEpoch, currentTxnFirstOffset }) => coordinatorEpoch >= 0 || currentTxnFirstOffset >= 0,
-  )
+  const open = producers.map(({ currentTxnFirstOffset }) => currentTxnFirstOffset).filter((offset) => offset >= 0)
+  return {
+    hadTransactions: open.length > 0 || producers.some(({ coordinatorEpoch }) => coordinatorEpoch >= 0),
+    ...(open.length > 0 && { firstAbortedOffset: open.reduce((a, b) => Math.min(a, b)) }),
+  }
 }
 
 /** A damaged or half-deleted copy proves nothing. Readers report it if the restore uses it. */

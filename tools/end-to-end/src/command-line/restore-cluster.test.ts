@@ -44,7 +44,7 @@ test('a lost cluster comes back from its store and a backup, and gets its defaul
   }, PATIENCE)
   const savedMs = () =>
     readdirSync(join(store, 'ottla-clusters'), { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile())
+      .filter((entry) => entry.isFile() && !entry.parentPath.endsWith('points'))
       .map((entry) => statSync(join(entry.parentPath, entry.name)).mtimeMs)
   const copiedMs = Date.now()
   await vi.waitFor(() => expect(savedMs().map((timeMs) => timeMs > copiedMs)).toEqual([true, true]), PATIENCE)

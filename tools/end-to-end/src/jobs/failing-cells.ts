@@ -12,12 +12,6 @@ export interface FailingCell {
 export const failingCells: readonly FailingCell[] = [
   {
     job: 'cluster',
-    events: ['restore'],
-    symptom: /wrong result: \d+ missing \(o-/,
-    cause: "The snapshot's offsets are newer than the restored invoices, so the group skips restored orders.",
-  },
-  {
-    job: 'cluster',
     events: ['size'],
     symptom: /more than/,
     cause: 'No command writes the certificates, secrets and settings of a cluster, so scripts do.',

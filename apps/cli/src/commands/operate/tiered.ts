@@ -64,6 +64,11 @@ export function tieredCommand(): Command {
     )
     .option('--snapshot <id>', 'the snapshot, if the store has those of several clusters')
     .option(
+      '--keep-offsets <group>',
+      "give this group its last saved offsets, even if it then skips input whose results were lost; can be repeated, and '*' means all",
+      collectValues,
+    )
+    .option(
       '--replication-factor <count>',
       'the number of replicas of every topic; by default the saved ones',
       integerAtLeast('--replication-factor', 1),

@@ -32,7 +32,8 @@ function setUp({ context, config, storage, image }, batch) {
     ['deleted', 5],
   ].map(([topic, offset], partition) => ({ topic, partition, offset }))
   const readGroups = vi.fn(async () => [{ groupId: 'g', offsets }])
-  const saver = new ClusterSaver(context, { brokerId: 1, replicas, readGroups })
+  const others = { ask: async () => ({ topics: [] }) }
+  const saver = new ClusterSaver(context, { brokerId: 1, replicas, others, readGroups })
   return {
     replicas,
     readGroups,
@@ -111,7 +112,9 @@ it.each([
     const { node, config, logged, sleep } = scene
     const { save, read, replicas } = setUp(scene, batch)
     const moved = { errorName: 'NOT_LEADER_OR_FOLLOWER' }
-    for (const name of ['listOffsets', 'fetch']) replicas[name].mockResolvedValueOnce([moved])
+    // The restore point makes the first two lookups.
+    for (const name of ['listOffsets', 'listOffsets', 'listOffsets', 'fetch'])
+      replicas[name].mockResolvedValueOnce([moved])
     const unsaved = () => node.metric(tieringMetrics.unsavedParts.name)
     expect(unsaved()).toBe(0)
     for (const _ of [1, 2, 3]) await sleep(1_010).then(save)

@@ -1,11 +1,13 @@
 import type { GroupProgress } from '@ottla/coordinator'
 import { CONSUMER_OFFSETS, type TopicImage } from '@ottla/metadata'
-import { ClusterSnapshot, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
+import { ClusterSnapshot, type RestorePoint, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
 import type { ShareHost } from '../../coordinator/share-host.ts'
+import { ListOffsetsTimestamp } from '../../replica/local-replicas.ts'
 import { Queues } from '../../share/queues.ts'
 import { logFailure, type TieringContext } from '../tiering-context.ts'
 import { tieringMetrics } from '../tiering-metrics.ts'
 import type { LeaderAccess } from './leader-requests.ts'
+import { chooseSlot, listLogOffsets } from './restore-points.ts'
 import { describeCluster, mayBeHistory, selectSavedTopics } from './saved-metadata.ts'
 import { readIfHistory, readSavedRecords } from './saved-records.ts'
 
@@ -15,6 +17,8 @@ export interface ClusterSources {
   readonly readGroups: (partition: number) => Promise<readonly GroupProgress[]>
   readonly shares: () => ShareHost
 }
+
+type Step = readonly [part: string, save: () => Promise<void>]
 
 /**
  * Saves the cluster's state for `ottla tiered restore-cluster`. Each part is saved by the leader of the partition that
@@ -27,6 +31,8 @@ export class ClusterSaver {
   #startedMs: number
   #isSaving = false
   #failedCount = 0
+  /** The number of the interval in which this process last saved a restore point. */
+  #pointRound: number | undefined
 
   constructor(context: TieringContext, sources: ClusterSources & LeaderAccess) {
     this.#context = context
@@ -45,11 +51,10 @@ export class ClusterSaver {
     this.#startedMs = clock.monotonicMs()
     const snapshot = new ClusterSnapshot(storage, metadataTopic.id)
     let failedCount = 0
-    for (const [part, read] of this.#ownParts(metadataTopic)) {
+    for (const [part, save] of this.#ownParts(snapshot, metadataTopic, intervalMs)) {
       if (signal.aborted) break
       try {
-        const content = await read()
-        if (content !== undefined) await snapshot.write(this.#context, part, content)
+        await save()
       } catch (error) {
         this.#failedCount = Math.max(this.#failedCount, ++failedCount)
         logFailure(this.#context, { part }, error, 'cannot save a part of the cluster snapshot; retrying')
@@ -59,28 +64,60 @@ export class ClusterSaver {
     this.#isSaving = false
   }
 
-  *#ownParts(
-    metadataTopic: TopicImage,
-  ): Generator<[keyof SnapshotParts, () => Promise<SnapshotParts[keyof SnapshotParts] | undefined>]> {
+  *#ownParts(snapshot: ClusterSnapshot, metadataTopic: TopicImage, intervalMs: number): Generator<Step> {
     const { image, brokerId, storage } = this.#context
     const config = this.#context.config()
     const includesSecrets = storage.keyRing !== undefined || config.remoteLogSnapshotUnencryptedSecretsEnable
     const scope = { clusterId: this.#sources.clusterId, config, includesSecrets }
     const ledIn = (topic: TopicImage | undefined) =>
       topic?.partitions.flatMap(({ leader }, number) => (leader === brokerId ? [number] : [])) ?? []
+    const step = <Name extends keyof SnapshotParts>(
+      part: Name,
+      read: () => Promise<SnapshotParts[Name] | undefined>,
+    ): Step => [
+      part,
+      async () => {
+        const content = await read()
+        if (content !== undefined) await snapshot.write(this.#context, part, content)
+      },
+    ]
     const { topicsByName } = image()
-    for (const number of ledIn(topicsByName.get(CONSUMER_OFFSETS))) {
-      yield [`offsets-${number}`, () => this.#readOffsets(number)]
+    const savesMetadata = ledIn(metadataTopic).includes(0)
+    const offsetsTopic = topicsByName.get(CONSUMER_OFFSETS)
+    const groups: Record<number, SavedGroup[]> = {}
+    for (const number of ledIn(offsetsTopic)) {
+      yield step(`offsets-${number}`, async () => {
+        groups[number] = await this.#readOffsets(number)
+        return groups[number]
+      })
     }
+    if (offsetsTopic === undefined ? savesMetadata : Object.keys(groups).length > 0)
+      yield ['points', () => this.#savePoint(snapshot, offsetsTopic ? groups : null, intervalMs)]
     for (const topic of selectSavedTopics(image(), scope).saved) {
       for (const number of ledIn(topic))
-        yield [`records-${topic.id}-${number}`, () => readSavedRecords(this.#sources, topic, number, includesSecrets)]
+        yield step(`records-${topic.id}-${number}`, () =>
+          readSavedRecords(this.#sources, topic, number, includesSecrets),
+        )
     }
     for (const topic of topicsByName.values()) {
       if (topic.partitions[0]?.leader === brokerId && mayBeHistory(image(), topic, scope))
-        yield [`records-${topic.id}-0`, () => readIfHistory(this.#sources, topic)]
+        yield step(`records-${topic.id}-0`, () => readIfHistory(this.#sources, topic))
     }
-    if (ledIn(metadataTopic).includes(0)) yield ['metadata', async () => describeCluster(image(), scope)]
+    if (savesMetadata) yield step('metadata', async () => describeCluster(image(), scope))
+  }
+
+  async #savePoint(snapshot: ClusterSnapshot, groups: RestorePoint['groups'], intervalMs: number): Promise<void> {
+    const { image, brokerId, clock } = this.#context
+    // Any topic may be tiered by the time of the restore.
+    const topics = [...image().topicsByName.values()].filter(({ name }) => name !== CONSUMER_OFFSETS)
+    const ends = await listLogOffsets(this.#sources, topics, ListOffsetsTimestamp.LATEST)
+    const starts = await listLogOffsets(this.#sources, topics, ListOffsetsTimestamp.EARLIEST)
+    const round = Math.floor(clock.now() / intervalMs)
+    const isFirst =
+      this.#pointRound === undefined && !(await snapshot.listPoints()).includes(`points/${brokerId}-first`)
+    const slot = isFirst ? 'first' : chooseSlot(round, this.#pointRound ?? round - 1)
+    await snapshot.write(this.#context, `points/${brokerId}-${slot}`, { groups, ends, starts })
+    this.#pointRound = round
   }
 
   async #readOffsets(number: number): Promise<SavedGroup[]> {

@@ -23,41 +23,53 @@ const NO_OWNER = -1
  * an error for each partition, and rejects with a `KafkaError` if the leader does not respond.
  */
 export async function listAtLeader(
-  { brokerId, replicas, others }: LeaderAccess,
+  access: LeaderAccess,
   topic: TopicImage,
   numbers: readonly number[],
   timestampMs: number,
 ): Promise<(number | ErrorName)[]> {
   const { leader } = topic.partitions[numbers[0]!]!
-  const asked = numbers.map((partition) => ({
-    partition,
-    currentLeaderEpoch: topic.partitions[partition]!.leaderEpoch,
-  }))
+  return listTopicsAtLeader(access, leader, [[topic, numbers]], timestampMs)
+}
+
+/** Does the same for several topics in one request. The results are in one list, in the order of the request. */
+export async function listTopicsAtLeader(
+  { brokerId, replicas, others }: LeaderAccess,
+  leader: number,
+  asked: readonly (readonly [topic: TopicImage, numbers: readonly number[]])[],
+  timestampMs: number,
+): Promise<(number | ErrorName)[]> {
   if (leader === brokerId) {
-    const requests = asked.map((one) => ({
-      ...one,
-      topicId: topic.id,
-      timestampMs,
-      isolation: 'read-uncommitted' as const,
-    }))
+    const requests = asked.flatMap(([{ id, partitions }, numbers]) =>
+      numbers.map((partition) => ({
+        partition,
+        currentLeaderEpoch: partitions[partition]!.leaderEpoch,
+        topicId: id,
+        timestampMs,
+        isolation: 'read-uncommitted' as const,
+      })),
+    )
     return (await replicas.listOffsets(requests)).map(({ errorName, offset }) =>
       errorName === 'NONE' ? offset : errorName,
     )
   }
-  const partitions = asked.map(({ partition, currentLeaderEpoch }) => ({
-    partitionIndex: partition,
-    currentLeaderEpoch,
-    timestamp: timestampMs,
+  const topics = asked.map(([{ name, partitions }, numbers]) => ({
+    name,
+    partitions: numbers.map((partitionIndex) => ({
+      partitionIndex,
+      currentLeaderEpoch: partitions[partitionIndex]!.leaderEpoch,
+      timestamp: timestampMs,
+    })),
   }))
-  const response = await others.ask(leader, listOffsetsApi, {
-    replicaId: AS_CONSUMER,
-    topics: [{ name: topic.name, partitions }],
-  })
-  return numbers.map((number) => {
-    const found = response.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === number)
-    if (found === undefined) return 'UNKNOWN_SERVER_ERROR'
-    return found.errorCode === 0 ? found.offset : errorNameOf(found.errorCode)
-  })
+  const response = await others.ask(leader, listOffsetsApi, { replicaId: AS_CONSUMER, topics })
+  const results = new Map<string, number | ErrorName>()
+  for (const { name, partitions } of response.topics) {
+    for (const { partitionIndex, errorCode, offset } of partitions)
+      results.set(`${name} ${partitionIndex}`, errorCode === 0 ? offset : errorNameOf(errorCode))
+  }
+  return asked.flatMap(([{ name }, numbers]) =>
+    numbers.map((number) => results.get(`${name} ${number}`) ?? 'UNKNOWN_SERVER_ERROR'),
+  )
 }
 
 /** Reads committed batches from a partition's leader, which may be this broker. Rejects with a `KafkaError`. */

@@ -17,12 +17,13 @@ function setUp({ context, image }) {
   }
   image.topicsByName.set(topic.name, topic)
   const leader = { values: [], startOffset: 0, errorCode: 0, fetches: [] }
-  const ask = async (_, api, { topics: [{ partitions }] }) => {
+  const ask = async (_, api, { topics: [{ name, partitions }] }) => {
     const { values, startOffset, errorCode } = leader
     if (api.name === 'ListOffsets')
       return {
         topics: [
           {
+            name,
             partitions: partitions
               .map(({ partitionIndex, timestamp }) => ({
                 partitionIndex,

@@ -11,7 +11,8 @@ import type { Wait } from '../../runtime/task-waits.ts'
 import { parseTaskSettings } from '../../settings/worker-settings.ts'
 import type { ConnectorOffsets } from '../../storage/connector-offsets.ts'
 import { parseJob } from '../../storage/job.ts'
-import { WORKER_NOTES } from '../../storage/offset-store.ts'
+import { TopicOffsetStore, WORKER_NOTES } from '../../storage/offset-store.ts'
+import { partitionId } from '../../storage/offset-table.ts'
 import type { JobState } from '../../storage/status-record.ts'
 import { ConnectorGaps } from '../connector-gaps.ts'
 import { openOffsets } from '../internal-topics.ts'
@@ -273,7 +274,17 @@ export class TaskRun extends JobRun {
       storeNotes: ({ kind, changes }) => parts.notes.put(kind, this.name, changes),
       readNote: (key) => parts.offsets.get(WORKER_NOTES, key),
       storeNote: (note) => parts.offsets.put(WORKER_NOTES, [note]),
-      readOffset: (partition) => offsets.get(partition),
+      readOffset: async (partition) => {
+        const offset = await offsets.get(partition)
+        // The task's next commit removes the mark, so the gap must be stored first.
+        if (offset && parts.offsets instanceof TopicOffsetStore && parts.offsets.table.isRestored(this.name, partition))
+          await this.#gaps.report(
+            { code: 'SOURCE_AHEAD_OF_RESTORE', subject: this.name, at: partitionId(offset) },
+            'continue',
+            this.taskId,
+          )
+        return offset
+      },
       storeOffsets: async (stored) => {
         if (this.#isCutOff) throw new ConnectError('the task was abandoned, and its successor owns the offsets')
         await offsets.put(stored)
