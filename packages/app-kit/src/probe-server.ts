@@ -1,8 +1,9 @@
 import { subscribe } from 'node:diagnostics_channel'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { HttpServer } from '@ottla/http-server'
+import { HttpServer, listCertificateLifetimes } from '@ottla/http-server'
 import { type Logger, NetworkError } from '@ottla/platform'
 import { NodeClock } from '@ottla/platform/node'
+import { certificateExpiryMetric } from '@ottla/security/internal/certificate-expiry'
 import prometheus from 'prom-client'
 import { addProbeRoutes, type Probed } from './probe-routes.ts'
 import { METRICS_SETTING } from './settings/given-settings.ts'
@@ -21,6 +22,17 @@ export async function startProbeServer(address: string, probed: Probed, logger: 
     help: 'HTTP responses by status, without those of the metrics port.',
     labelNames: ['status'],
     registers: [registry],
+  })
+  new prometheus.Gauge({
+    name: certificateExpiryMetric.name,
+    help: certificateExpiryMetric.description,
+    labelNames: certificateExpiryMetric.labels,
+    registers: [registry],
+    collect() {
+      this.reset()
+      for (const { listener, remainingSeconds } of listCertificateLifetimes(Date.now()))
+        this.set({ listener }, remainingSeconds)
+    },
   })
   const metrics = async () => `${await registry.metrics()}${await probed.metrics()}`
   const server = await HttpServer.start({

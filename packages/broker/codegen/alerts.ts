@@ -423,6 +423,16 @@ const alerts: Readonly<Record<string, Alert>> = {
       'Follow the remedy, or accept the difference. Then run [`ottla gaps acknowledge ID`](../gaps.md).',
     ],
   },
+  OttlaCertificateExpires: {
+    query: 'min by (job, instance) (ottla_tls_certificate_remaining_seconds) < 30 * 86400',
+    during: '10m',
+    severity: 'warning',
+    summary: "A server's TLS certificate, or its authority's, expires within 30 days. New connections then fail.",
+    steps: [
+      'The log of the server names the listener and the date.',
+      'Replace its key store, for example with [`ottla cluster init --renew`](../deploy/cluster-init.md#renew-the-certificates). It needs no restart.',
+    ],
+  },
   OttlaClientThrottled: {
     query: 'rate(kafka_server_quota_throttle_time_ms_total[5m]) > 500',
     during: '15m',

@@ -2,6 +2,7 @@ import { balancerMetrics, controllerMetrics, quorumTrafficMetrics } from '@ottla
 import { loaderMetrics } from '@ottla/metadata/log'
 import { quotaMetrics } from '@ottla/metadata/quota'
 import type { MetricDefinition } from '@ottla/platform'
+import { certificateExpiryMetric } from '@ottla/security/internal/certificate-expiry'
 import { flushMetrics, truncationMetrics } from '@ottla/storage'
 import { auditMetrics } from '../src/audit/audit-metrics.ts'
 import { authenticationMetrics } from '../src/authentication/authentication-metrics.ts'
@@ -44,7 +45,7 @@ const SECTIONS: Readonly<Record<string, readonly Table[]>> = {
   'Names of the Kafka Exporter': [exporterMetrics],
   'Share groups': [shareMetrics],
   'Quotas and client telemetry': [quotaMetrics, telemetryMetrics],
-  Listeners: [listenerMetrics, authenticationMetrics],
+  Listeners: [listenerMetrics, authenticationMetrics, { certificateExpiryMetric }],
   'Audit log': [auditMetrics],
   'Request phases and errors': [requestPhaseMetrics],
   ...Object.fromEntries(

@@ -4,6 +4,7 @@ import type { LogFields } from '@ottla/platform'
 import { NodeClock } from '@ottla/platform/node'
 import { TestAuthority } from '@ottla/platform/testing'
 import { expect, it, onTestFinished, vi } from 'vitest'
+import { listCertificateLifetimes } from './certificate-watch.ts'
 import { HttpServer } from './http-server.ts'
 
 it('serves a replaced certificate, but not one that has expired or lacks its key', async () => {
@@ -41,7 +42,8 @@ it('serves a replaced certificate, but not one that has expired or lacks its key
     await expect.poll(() => reasons, { timeout: 20_000 }).toHaveLength(index + 1)
     expect(await shakeHands()).toBe('first h2')
   }
-  identity = issue('second')
+  identity = issue('second', 7_200_000)
   await expect.poll(shakeHands, { timeout: 20_000 }).toBe('second h2')
+  expect(listCertificateLifetimes(Date.now())[0]!.remainingSeconds).toBeGreaterThan(3600)
   expect(reasons).toEqual([expect.stringContaining('does not belong'), expect.stringContaining('expired')])
 })

@@ -117,7 +117,8 @@ export class HttpServer {
     const { tls, tlsRules } = options
     if (tls === undefined) return
     const first = { identity: tls, authorities: tlsRules?.clientAuthorities }
-    this.#stopWatching = watchCertificates(first, options, ({ identity, authorities }) => {
+    const listener = listeners.map(({ host, port }) => `${host}:${port}`).join()
+    this.#stopWatching = watchCertificates(first, { ...options, listener }, ({ identity, authorities }) => {
       const renewed = httpsOptions(identity, { ...tlsRules, clientAuthorities: authorities })
       for (const { server } of servers) (server as HttpsServer).setSecureContext(renewed)
     })

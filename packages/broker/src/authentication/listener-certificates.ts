@@ -2,6 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import type { BrokerSettings, SecurityProtocol } from '@ottla/broker-config'
 import type { Platform, TlsClientOptions, TlsIdentity, TlsServerOptions } from '@ottla/platform'
 import { findRenewalProblem, type RenewalProblem, SecurityConfigError, TlsSource } from '@ottla/security'
+import { CertificateExpiry } from '@ottla/security/internal/certificate-expiry'
 import { type ListenerSettings, revealed } from './listener-settings.ts'
 
 /** A snapshot of one listener's key store and trust store. */
@@ -10,6 +11,7 @@ export interface ListenerCertificates {
   readonly client: TlsClientOptions
   /** TLS options for accepting connections. Undefined if this node only connects to the listener. */
   readonly server: TlsServerOptions | undefined
+  readonly expiry: CertificateExpiry | undefined
 }
 
 export interface CertificateSetup {
@@ -44,11 +46,10 @@ export async function loadCertificates(setup: CertificateSetup): Promise<Listene
     if (before !== undefined) requireSameNames({ before: certificateOf(before), after: certificate }, settings.values)
     const problem = findRenewalProblem(before, identity, platform.clock.now())
     if (problem !== undefined) throw new RenewalError(problem)
-    if (Date.parse(certificate.validTo) < platform.clock.now()) {
-      platform.logger.warn({ listener: settings.name, validTo: certificate.validTo }, 'the certificate has expired')
-    }
   }
-  if (!setup.isListening) return { client, server: undefined }
+  const expiry = identity && new CertificateExpiry(identity, client.authorities)
+  expiry?.warnIfDue(settings.name, platform.clock.now(), platform.logger)
+  if (!setup.isListening) return { client, server: undefined, expiry }
   if (identity === undefined) {
     throw new SecurityConfigError(
       'TLS needs ssl.keystore.location, or ssl.keystore.key with ssl.keystore.certificate.chain',
@@ -61,7 +62,7 @@ export async function loadCertificates(setup: CertificateSetup): Promise<Listene
       cause: error,
     })
   })
-  return { client, server }
+  return { client, server, expiry }
 }
 
 /** Returns a fingerprint that changes when the key store or trust store file changes. */

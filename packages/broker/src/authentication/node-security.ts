@@ -8,6 +8,7 @@ import {
   type MetadataPublisher,
 } from '@ottla/metadata'
 import { assert, Mutex, type Platform, type Timer } from '@ottla/platform'
+import { certificateExpiryMetric } from '@ottla/security/internal/certificate-expiry'
 import type { ListenerSecurity } from '../server/authenticator.ts'
 import type { AuthenticationHooks } from './authentication-hooks.ts'
 import type { Peers } from './node-login.ts'
@@ -40,6 +41,11 @@ export class NodeSecurity {
     this.#platform = platform
     this.#config = config
     this.#hooks = hooks
+    platform.metrics.observeAll?.(certificateExpiryMetric, () =>
+      [...this.#listeners].flatMap(([listener, { certificateRemainingSeconds: value }]) =>
+        value === undefined ? [] : [{ labels: { listener }, value }],
+      ),
+    )
   }
 
   get toBrokers(): ConnectionProtection {

@@ -101,6 +101,10 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
     return this.#current.settings.values
   }
 
+  get certificateRemainingSeconds(): number | undefined {
+    return this.#current.certificates?.expiry?.remainingSeconds(this.clock.now())
+  }
+
   get mechanisms(): ReadonlyMap<string, ServerMechanism> {
     return this.#current.mechanisms
   }
@@ -148,6 +152,7 @@ export class SecuredListener implements ListenerSecurity, SessionListener {
       const fields = { listener: this.name, reason: (error as Error).message }
       logger.error(fields, 'cannot reload the security settings of a listener; keeping the previous ones')
     }
+    this.#current.certificates?.expiry?.warnIfDue(this.name, this.clock.now(), logger)
     for (const mechanism of this.mechanisms.values()) mechanism.maintain?.()
   }
 

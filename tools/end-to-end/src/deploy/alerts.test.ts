@@ -75,6 +75,7 @@ const incidents: Readonly<Record<string, readonly Series[]>> = {
   WorkStopped: [level('ottla_work_status{state="stopped"}'), level('ottla_work_status{state="paused"}', 1, 1)],
   WorkWaiting: [level('ottla_work_status{state="waiting"}'), level('ottla_work_status{state="working"}', 1, 1)],
   OpenGap: [level('ottla_open_gaps{code="READER_OVERTAKEN"}')],
+  CertificateExpires: [level('ottla_tls_certificate_remaining_seconds', 31 * 86_400, 29 * 86_400)],
   ClientThrottled: [rises('kafka_server_quota_throttle_time_ms_total', 45_000)],
 }
 
