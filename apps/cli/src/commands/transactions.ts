@@ -176,6 +176,9 @@ async function abort(
       ? { producerId, producerEpoch, coordinatorEpoch }
       : await transactionProducerAt(client, { topic, partition }, startOffset!)
     const what = `the transaction of producer ${producer.producerId} in ${topic}-${partition}`
+    process.stderr.write(
+      'warning: if the transaction was committed and has only lost its marker, this hides its records from read_committed consumers\n',
+    )
     const aborted = await isConfirmed(options, `abort ${what}`)
     if (aborted) {
       await client.admin.transactions.abort({ topic, partition }, producer)

@@ -1,7 +1,7 @@
 import type { Admin } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { describe, expect, it } from 'vitest'
-import { type AskedAdmin, obstaclesOf } from './obstacles.ts'
+import { type AskedAdmin, describeMarkerRisk, obstaclesOf } from './obstacles.ts'
 
 const levels = new Map([
   ['metadata.version', 30],
@@ -170,5 +170,15 @@ it('reports the settings and values of a later Kafka, but not its defaults or th
     'compression.type',
     'share.warp.enable',
     'log.warp.factor',
+  ])
+})
+
+it('warns of lost markers only with transactions and a single replica', () => {
+  const topicOf = (name: string, ...replicas: number[]) => ({ name, partitions: [{ replicas }] })
+  const [orders, state] = [topicOf('orders', 1), topicOf('__transaction_state', 1, 2, 3)]
+  expect([[orders], [state], [orders, state]].map(describeMarkerRisk)).toEqual([
+    undefined,
+    undefined,
+    expect.stringMatching(/orders.*KAFKA-20734/),
   ])
 })

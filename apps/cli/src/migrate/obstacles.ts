@@ -185,3 +185,12 @@ async function missingReplicas(admin: AskedAdmin): Promise<Obstacle[]> {
     }),
   )
 }
+
+/** A partition with one replica has no leader while its broker is moved. */
+export function describeMarkerRisk(
+  topics: readonly { name: string; partitions: readonly { replicas: readonly number[] }[] }[],
+): string | undefined {
+  const single = topics.find(({ partitions }) => partitions.some(({ replicas }) => replicas.length === 1))
+  if (single === undefined || !topics.some(({ name }) => name === '__transaction_state')) return undefined
+  return `stop transactional producers before you stop a broker. Topics such as ${single.name} have one replica, and Kafka 4.3 and 4.4 lose a transaction's marker for a partition without a leader (KAFKA-20734)`
+}

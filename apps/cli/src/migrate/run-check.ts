@@ -2,7 +2,7 @@ import { exitCode } from '@ottla/app-kit/exit-code'
 import { openableFeatures } from '@ottla/broker/format'
 import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { type OutputFormat, printRows } from '../output/format.ts'
-import { obstaclesOf } from './obstacles.ts'
+import { describeMarkerRisk, obstaclesOf } from './obstacles.ts'
 
 export interface CheckOptions extends ClusterAccess {
   readonly output: OutputFormat
@@ -10,7 +10,12 @@ export interface CheckOptions extends ClusterAccess {
 
 export async function check(options: CheckOptions): Promise<void> {
   const levels = new Map([...openableFeatures].map(([name, { max }]) => [name, max]))
-  const obstacles = await withClient(options, ({ admin }) => obstaclesOf(admin, levels))
+  const obstacles = await withClient(options, async ({ admin }) => {
+    const found = await obstaclesOf(admin, levels)
+    const warning = describeMarkerRisk(await admin.topics.list())
+    if (warning !== undefined) process.stderr.write(`warning: ${warning}\n`)
+    return found
+  })
   if (obstacles.length > 0 || options.output !== 'table') printRows(obstacles, ['what', 'name', 'why'], options.output)
   if (obstacles.length === 0) {
     process.stderr.write(
