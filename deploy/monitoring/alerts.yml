@@ -289,6 +289,13 @@ groups:
         annotations:
           summary: "A copy or a result may differ from its source."
           runbook: docs/broker/runbooks.md#ottlaopengap
+      - alert: OttlaCertificateExpires
+        expr: "min by (job, instance) (ottla_tls_certificate_remaining_seconds) < 30 * 86400"
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A server's TLS certificate, or its authority's, expires within 30 days. New connections then fail."
+          runbook: docs/broker/runbooks.md#ottlacertificateexpires
       - alert: OttlaClientThrottled
         expr: "rate(kafka_server_quota_throttle_time_ms_total[5m]) > 500"
         for: 15m

@@ -1,6 +1,7 @@
 import { subscribe } from 'node:diagnostics_channel'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { HttpServer, listCertificateLifetimes } from '@ottla/http-server'
+import { HttpServer } from '@ottla/http-server'
+import { listCertificateLifetimes } from '@ottla/http-server/internal/certificate-watch'
 import { type Logger, NetworkError } from '@ottla/platform'
 import { NodeClock } from '@ottla/platform/node'
 import { certificateExpiryMetric } from '@ottla/security/internal/certificate-expiry'
@@ -25,7 +26,7 @@ export async function startProbeServer(address: string, probed: Probed, logger: 
   })
   new prometheus.Gauge({
     name: certificateExpiryMetric.name,
-    help: certificateExpiryMetric.description,
+    help: certificateExpiryMetric.text,
     labelNames: certificateExpiryMetric.labels,
     registers: [registry],
     collect() {

@@ -1,5 +1,4 @@
 export type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
-export { listCertificateLifetimes } from './certificate-watch.ts'
 export { type ErrorFormat, errorBodyOf, hasBody } from './error-response.ts'
 export { HttpError } from './http-error.ts'
 export type { HttpServerOptions, ReadyAnswer } from './http-server.ts'

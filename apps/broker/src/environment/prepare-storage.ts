@@ -25,7 +25,7 @@ export interface StorageRequest {
  * otherwise the broker formats them itself.
  */
 export async function prepareStorage({ config, platform, env, users }: StorageRequest): Promise<StorageChoice> {
-  const given = (env.CLUSTER_ID || env.KAFKA_CLUSTER_ID || env.KAFKA_KRAFT_CLUSTER_ID)?.trim()
+  const given = (env.CLUSTER_ID || env.KAFKA_CLUSTER_ID || env.KAFKA_KRAFT_CLUSTER_ID || config.formatClusterId)?.trim()
   const choice = given ? { clusterId: given } : {}
   if (parseBoolean('KAFKA_SKIP_KRAFT_STORAGE_INIT', env.KAFKA_SKIP_KRAFT_STORAGE_INIT ?? '')) {
     return { ...choice, unformatted: 'refuse' }
@@ -48,12 +48,14 @@ export async function prepareStorage({ config, platform, env, users }: StorageRe
     const { logDirs, metadataLogDir, layers } = config
     const { disk, random, clock, logger } = platform
     const settings = { ...storageSettings(layers.static, { hostname: hostname() }), logDirs, metadataLogDir }
+    const password = config.formatAdminPassword?.reveal()
+    const admin: ScramUser[] = password ? [{ mechanism: 'SCRAM-SHA-512', name: 'admin', password }] : []
     const request = {
       clusterId,
       ignoreFormatted: false,
       releaseVersion: undefined,
       features: [],
-      scram: users.map((user) => formatScramArgument(user, random)),
+      scram: [...users, ...admin].map((user) => formatScramArgument(user, random)),
       standalone: !initialControllers && isAlone && !settings.hasStaticVoters,
       noInitialControllers: !initialControllers && !isAlone,
       initialControllers: initialControllers || undefined,

@@ -1,4 +1,4 @@
-import { boolean, int32, int64, list, setting, string } from '@ottla/platform/config'
+import { boolean, int32, int64, list, password, setting, string } from '@ottla/platform/config'
 
 /** Settings for the node's roles and id, its registration with the controller, and the metadata log. */
 export const nodeSettings = {
@@ -42,6 +42,16 @@ export const nodeSettings = {
     'read-only',
     'The names of the listeners that serve the controller. Other nodes are directed to the first one.',
     { importance: 'high' },
+  ),
+  'format.cluster.id': setting(
+    string().unset(),
+    'read-only',
+    'The cluster id with which this node formats its log directories if all are empty. Directories of another cluster are rejected. Apache Kafka does not have this setting.',
+  ),
+  'format.admin.password': setting(
+    password().unset(),
+    'read-only',
+    "The SCRAM-SHA-512 password of the user admin in a new cluster whose controllers format themselves. It has no effect after the cluster's first start. Apache Kafka does not have this setting.",
   ),
   'metadata.log.dir': setting(
     string().unset(),

@@ -1,7 +1,8 @@
+import { pbkdf2Sync } from 'node:crypto'
 import { hasOthers } from '@ottla/controller'
-import { newestFeatures } from '@ottla/metadata'
+import { type MetadataRecord, newestFeatures, SCRAM_ITERATIONS_MIN, scramCredentialRecord } from '@ottla/metadata'
 import { formatCluster, METADATA_FOLDER } from '@ottla/metadata/log'
-import type { MemoryPool } from '@ottla/platform'
+import type { MemoryPool, Random } from '@ottla/platform'
 import { newUuid } from '@ottla/protocol'
 import { type LogDirectory, LogManager, StorageError, WatchedDisk } from '@ottla/storage'
 import { isAnyFormatted } from '@ottla/storage/format'
@@ -32,7 +33,7 @@ export async function openFolders(
   pool: MemoryPool,
   events: FolderEvents,
 ): Promise<OpenFolders> {
-  const { platform, config, clusterId, codecs, workers } = options
+  const { platform, config, clusterId = config.formatClusterId, codecs, workers } = options
   const { random, logger, metrics } = platform
   const clock = options.expiryClock ?? platform.clock
   const { metadataLogDir, logDirs, nodeId } = config
@@ -75,8 +76,11 @@ export async function openFolders(
   throw new StorageError('offline', fatalError.message, { cause: fatalError })
 }
 
-/** Formats the directories on the first start of a standalone node, as `ottla storage format` would. */
-async function formatNewNode({ platform, config, clusterId }: BrokerOptions, directories: string[]): Promise<boolean> {
+/** Formats the directories on the first start of a node, as `ottla storage format` would. */
+async function formatNewNode(
+  { platform, config, clusterId = config.formatClusterId }: BrokerOptions,
+  directories: string[],
+): Promise<boolean> {
   const { disk, clock, random, network } = platform
   if (await isAnyFormatted(disk, directories)) return false
   // Check the ports first, so that a start that fails on a taken port leaves no formatted directory behind.
@@ -91,6 +95,15 @@ async function formatNewNode({ platform, config, clusterId }: BrokerOptions, dir
     clusterId: clusterId ?? newUuid(random),
     formatted: 'refuse',
     features: newestFeatures,
+    records: config.formatAdminPassword ? [createAdmin(config.formatAdminPassword.reveal(), random)] : [],
   })
   return true
+}
+
+const SCRAM_SHA_512 = 2
+
+function createAdmin(password: string, random: Random): MetadataRecord {
+  const [salt, iterations] = [random.bytes(24), SCRAM_ITERATIONS_MIN]
+  const saltedPassword = pbkdf2Sync(password, salt, iterations, 64, 'sha512')
+  return scramCredentialRecord({ name: 'admin', mechanism: SCRAM_SHA_512, iterations, salt, saltedPassword })
 }

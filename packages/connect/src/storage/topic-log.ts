@@ -1,6 +1,6 @@
 import { type Client, type Producer, succeeded, type TopicToCreate } from '@ottla/client'
+import { RESTORED_HEADER } from '@ottla/client/internal'
 import { CompactedTopicReader } from '@ottla/client/parts'
-import { RESTORED_HEADER } from '@ottla/client/service-topics'
 import { ConfigError, ConnectError } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import { ensureCompactedTopic } from './ensure-topic.ts'

@@ -1,5 +1,6 @@
 /** Decides where each group continues, so that it skips no restored input whose results were lost. */
-import { listChangelogOwners, sqlCommandTopicOf } from '@ottla/client/service-topics'
+import { listChangelogOwners } from '@ottla/client/internal'
+import { sqlCommandTopicOf } from '@ottla/client/service-topics'
 import { UsageError } from '@ottla/record-io'
 import type { SavedGroup } from '@ottla/tiered-storage/recovery'
 import type { PlannedGroup, PlannedTopic } from './plan.ts'

@@ -1,5 +1,6 @@
 /** Finds the newest saved offsets that are older than every lost record of the tiered topics. */
-import type { ClusterSnapshot, RestorePoint, SavedGroup } from '@ottla/tiered-storage/recovery'
+import type { RestorePoint } from '@ottla/tiered-storage/internal'
+import type { ClusterSnapshot, SavedGroup } from '@ottla/tiered-storage/recovery'
 import type { PlannedTopic } from './plan.ts'
 
 export interface ChosenPoints {

@@ -1,6 +1,8 @@
 /** Writes the records of a snapshot back to their topics. */
+
 import type { Client } from '@ottla/client'
-import { planLastSchemaIds, RESERVED_IDS, RESTORED_HEADER } from '@ottla/client/service-topics'
+import { RESTORED_HEADER } from '@ottla/client/internal'
+import { planLastSchemaIds, RESERVED_IDS } from '@ottla/client/service-topics'
 import { InputError } from '@ottla/record-io'
 import type { SavedRecord } from '@ottla/tiered-storage/recovery'
 import type { PlannedTopic } from './plan.ts'

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { gauge, type Logger, type TlsIdentity } from '@ottla/platform'
+import { gauge, type Logger, maxOf, minOf, type TlsIdentity } from '@ottla/platform'
 
 const DAY_MS = 24 * 60 * 60 * 1000
 const WARN_WITHIN_MS = 30 * DAY_MS
@@ -32,7 +32,7 @@ export class CertificateExpiry {
     const endOf = ({ validTo }: X509Certificate) => Date.parse(validTo)
     const chain = parseCertificates(certificateChain)
     const issuers = parseCertificates(authorities).filter((authority) => chain.at(-1)?.checkIssued(authority))
-    this.#endMs = Math.min(...chain.map(endOf), ...(issuers.length > 0 ? [Math.max(...issuers.map(endOf))] : []))
+    this.#endMs = minOf([...chain.map(endOf), ...(issuers.length > 0 ? [maxOf(issuers.map(endOf))] : [])])
   }
 
   remainingSeconds(nowMs: number): number {

@@ -1,6 +1,5 @@
 export {
   ClusterSnapshot,
-  type RestorePoint,
   type SavedGroup,
   type SavedLink,
   type SavedMetadata,

@@ -9,11 +9,4 @@ export interface FailingCell {
 }
 
 /** The cells that the product fails today. A listed cell that passes fails the run, so remove an entry with its cause. */
-export const failingCells: readonly FailingCell[] = [
-  {
-    job: 'cluster',
-    events: ['size'],
-    symptom: /more than/,
-    cause: 'No command writes the certificates, secrets and settings of a cluster, so scripts do.',
-  },
-]
+export const failingCells: readonly FailingCell[] = []

@@ -1,4 +1,5 @@
-import { Command } from 'commander'
+import { Command, Option } from 'commander'
+import type { InitOptions } from '../../cluster/init/init-cluster.ts'
 import { holdBalancer, showBalancer, switchBalancer } from '../../cluster/run-balancer.ts'
 import { describeCluster, showHealth, unregisterBroker } from '../../cluster/run-cluster.ts'
 import { decommissionBroker, drainBroker } from '../../cluster/run-drain.ts'
@@ -7,7 +8,7 @@ import { integerAtLeast } from '../../flags/value-parsers.ts'
 import { outputOption } from '../../output/format.ts'
 import { confirmOptions } from '../../prompts/confirm.ts'
 
-/** `ottla cluster describe|health|balancer|drain|decommission|unregister` */
+/** `ottla cluster init|describe|health|balancer|drain|decommission|unregister` */
 export function clusterCommand(): Command {
   const cluster = new Command('cluster').description(
     "Show a cluster's brokers and health; balance, drain and remove brokers.",
@@ -28,6 +29,7 @@ export function clusterCommand(): Command {
     .option('--token <token>', 'a bearer token instead')
     .action(showHealth)
   rejectUnknownCommands(cluster)
+  addInit(cluster)
   addBalancer(cluster)
   confirmOptions(add('drain', 'Move all replicas away from a broker, and show the progress. Repeat it to resume.'))
     .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
@@ -41,6 +43,34 @@ export function clusterCommand(): Command {
     .argument('<broker>', 'the broker id', integerAtLeast('the broker'))
     .action(unregisterBroker)
   return cluster
+}
+
+function addInit(cluster: Command): void {
+  cluster
+    .command('init')
+    .description(
+      'Write the settings, certificates and secrets of a secured cluster. Repeat it with a further host to add a node. It contacts no host.',
+    )
+    .argument('[hosts...]', 'three or more, each as HOST[:PORT][/RACK]; a node also uses the three ports after its own')
+    .option('-d, --directory <path>', 'where to write the files', 'cluster')
+    .option(
+      '--store <url>',
+      'a bucket or shared directory for tiered storage and snapshots, such as s3://bucket/prefix',
+    )
+    .addOption(
+      new Option(
+        '--layout <name>',
+        'where the nodes find their files; by default systemd, and in-place for loopback hosts',
+      ).choices(['systemd', 'container', 'in-place']),
+    )
+    .option('--ca-cert <file>', 'the certificate of your own authority with its issuers, in PEM')
+    .option('--ca-key <file>', 'its unencrypted key, which is not copied')
+    .option('--days <count>', "how long the nodes' certificates last", integerAtLeast('--days', 1), 365)
+    .option('--renew', 'issue new certificates for all nodes, and keep the old ones in replaced/')
+    .addOption(outputOption())
+    .action(async (hosts: string[], options: InitOptions) =>
+      (await import('../../cluster/init/init-cluster.ts')).initCluster(hosts, options),
+    )
 }
 
 function addBalancer(cluster: Command): void {

@@ -1,6 +1,7 @@
 import type { GroupProgress } from '@ottla/coordinator'
 import { CONSUMER_OFFSETS, type TopicImage } from '@ottla/metadata'
-import { ClusterSnapshot, type RestorePoint, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
+import type { RestorePoint } from '@ottla/tiered-storage/internal'
+import { ClusterSnapshot, type SavedGroup, type SnapshotParts } from '@ottla/tiered-storage/recovery'
 import type { ShareHost } from '../../coordinator/share-host.ts'
 import { ListOffsetsTimestamp } from '../../replica/local-replicas.ts'
 import { Queues } from '../../share/queues.ts'

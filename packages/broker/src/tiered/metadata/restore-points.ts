@@ -1,7 +1,7 @@
 /** The history of committed offsets from which a restore chooses (docs/formats/tiered-storage.md). */
 import type { TopicImage } from '@ottla/metadata'
 import { KafkaError } from '@ottla/protocol'
-import type { RestorePoint } from '@ottla/tiered-storage/recovery'
+import type { RestorePoint } from '@ottla/tiered-storage/internal'
 import { type LeaderAccess, listTopicsAtLeader } from './leader-requests.ts'
 
 const SLOTS_PER_LEVEL = 4

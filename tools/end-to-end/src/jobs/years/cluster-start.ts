@@ -24,25 +24,21 @@ export type RunningCluster = Awaited<ReturnType<typeof startCluster>>
 
 export const invoiceOf = (cents: number) => JSON.stringify({ cents: cents + 490 })
 
-export const formatNode = (site: Site, node: string) => site.run(`cd cluster/${node} && sh ../../format.sh`)
-
 export async function startCluster(site: Site, { ageMs = 0, hasSmallDisk = false, readStatus = readHealth } = {}) {
   await startStore(site, 'cold')
   const ports = await Promise.all(NODES.map(() => freePortRange(4)))
   const addresses = ports.map((port) => `127.0.0.1:${port}`)
-  await site.run(`sh init.sh "s3://cold?endpoint=$S3_ENDPOINT" ${addresses.join(' ')}`)
+  await site.run(`STORE_URL="s3://cold?endpoint=$S3_ENDPOINT" sh init.sh ${addresses.join(' ')}`)
   const disk = hasSmallDisk ? await mountDisk(site, 'node-3') : undefined
   /** The route on which the other brokers reach node 3. */
   const route = await Relay.open(ports[2]! + 1)
   site.defer(() => route.stop())
-  for (const node of NODES) await formatNode(site, node)
   await Promise.all(
     NODES.map((node, index) => {
       const probes = `127.0.0.1:${ports[index]! + 3}`
       const overrides = formatOverrides({
         ...BROKER_SETTINGS,
         ...QUICK_TIERING,
-        'metrics.listen': probes,
         ...(node === 'node-3' && {
           'advertised.listeners': `CLIENTS://${addresses[index]},NODES://127.0.0.1:${route.port}`,
         }),
@@ -64,7 +60,10 @@ export async function startCluster(site: Site, { ageMs = 0, hasSmallDisk = false
   await site.run('ottla apply kafka.yaml --yes')
   await site.serve('billing', 'node dist/main.js')
 
-  const [password, authority] = [site.read('cluster/admin.password').trim(), join(site.folder, 'cluster/ca.pem')]
+  const [password, authority] = [
+    site.read('cluster/secrets.properties').trim().split('=')[1]!,
+    join(site.folder, 'cluster/ca.pem'),
+  ]
   const feed = await Feed.open(site, 'orders', {
     bootstrapServers,
     securityProtocol: 'SASL_SSL',

@@ -20,7 +20,7 @@ import { type Cell, cellsOf, type Job, type JobEvent, type Scene } from '../job.
 import { type Row, Violation } from '../observer.ts'
 import { PASSWORD } from '../site/databases.ts'
 import type { Site } from '../site/site.ts'
-import { formatNode, invoiceOf, NODES, type RunningCluster, readTieringStatus, startCluster } from './cluster-start.ts'
+import { invoiceOf, NODES, type RunningCluster, readTieringStatus, startCluster } from './cluster-start.ts'
 
 type ClusterEvent = JobEvent<RunningCluster>
 
@@ -73,15 +73,14 @@ async function loseDisks(site: Site, nodes: readonly string[]): Promise<void> {
   await Promise.all(nodes.map((node) => site.disturb(node).kill?.()))
   for (const node of nodes) {
     rmSync(join(site.folder, 'cluster', node, 'data'), { recursive: true })
-    await formatNode(site, node)
   }
   for (const node of nodes) await site.part(node).start()
   for (const node of nodes) await site.part(node).ready?.()
 }
 
 const renewCertificates: ClusterEvent = async ({ site, job, observer }) => {
+  await site.run('ottla cluster init --renew')
   for (const [index, port] of job.ports.entries()) {
-    await site.run(`sh certify.sh ${index + 1} 127.0.0.1`)
     const { serialNumber } = new X509Certificate(site.read(`cluster/${NODES[index]}/node.pem`))
     await observer.eventually(async () => {
       const socket = connect({ host: '127.0.0.1', port, ca: site.read('cluster/ca.pem') })
@@ -149,7 +148,7 @@ const NO_SCHEMA = 'Brokers do not read the fields of records.'
 export const cluster: Job = {
   name: 'cluster',
   // One command for the cluster, and one that is run on each node.
-  size: { files: ['init.sh', 'certify.sh', 'format.sh', 'start.sh'], unit: 'commands', limit: 2 },
+  size: { files: ['init.sh', 'start.sh'], unit: 'commands', limit: 2 },
   year: {
     'set-up': cell(runQuietly),
     restart: cell(restartAll),

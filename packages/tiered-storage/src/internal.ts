@@ -1,0 +1,2 @@
+export type { RestorePoint } from './recovery/cluster-snapshot.ts'
+export { parseStorageUrl } from './settings/storage-url.ts'
