@@ -4,7 +4,7 @@ import type { SinkRecord } from '../record.ts'
 import { sinkRecord, testContext } from '../testing/sink-fixtures.ts'
 import { isChangeEvent } from './change.ts'
 import { CopyCore, type CopyWriter } from './copy-core.ts'
-import { replacementHeader } from './replacement.ts'
+import { alterationHeader, replacementHeader } from './replacement.ts'
 import { TableMismatchError } from './table-mismatch.ts'
 
 /** Creates events from words such as `c:users` or `drop:users:shard2`, whose last part is the source table. */
@@ -93,4 +93,25 @@ it('does not repeat the rows before a replacement when their batch is retried', 
   await expect(core.write(records, { ...writer, add })).rejects.toThrow('away')
   await core.write(records, writer)
   expect(tables.get('users')).toEqual([2])
+})
+
+it('commits on both sides of an alteration, and writes no later row until that has succeeded', async () => {
+  const calls: string[] = []
+  let failsAt: number | undefined = 2
+  const commit = async ({ offset }: { offset: number }) => {
+    if (offset === failsAt) throw new RetriableError('the coordinator is away')
+    calls.push(`commit ${offset}`)
+  }
+  const writer: CopyWriter = {
+    ...createTarget().writer,
+    add: ({ offset }) => void calls.push(`row ${offset}`),
+    alter: async () => void calls.push('alter'),
+  }
+  const batch = events('c:users c:users c:users')
+  batch[1] = { ...batch[1]!, headers: [alterationHeader({ keyNames: [] })] }
+  const core = new CopyCore({ ...testContext(), commit })
+  await expect(core.write(batch, writer)).rejects.toThrow('away')
+  failsAt = undefined
+  await core.write(batch, writer)
+  expect(calls).toEqual(['row 0', 'commit 1', 'alter', 'commit 1', 'alter', 'commit 2', 'row 2'])
 })

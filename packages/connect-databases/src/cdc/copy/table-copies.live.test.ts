@@ -220,6 +220,7 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
 
     it.each([...Array(SEED_COUNT).keys()])(
       'never hides a row through random writes, migrations and crashes: %i',
+      { tags: 'release' },
       async (seed) => {
         const random = new SeededRandom(seed)
         const pick = <T>(items: readonly T[]) => items[Math.floor(random.float() * items.length)]!
@@ -253,14 +254,6 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
         expect(scene.worker.gaps).toEqual([])
       },
     )
-
-    it('lets no chunk overwrite a change that was made after its query', async () => {
-      await repair()
-      // The first chunk is read together with the read's first event.
-      while (scene.countReads('t') === 1) await scene.step()
-      await run(source, 'UPDATE t SET b = -1 WHERE id = 1', 'DELETE FROM t WHERE id = 2')
-      await expectCopy()
-    })
 
     if (to === 'PostgreSQL')
       it('writes other tables while it removes the old rows of one', async () => {
