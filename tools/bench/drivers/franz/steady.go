@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"fmt"
 	"slices"
@@ -12,21 +13,24 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
+type offsets = map[string]map[int32]kgo.Offset
+
 // steady sends keyed records at a fixed rate from several producers, and each of several groups reads them. The topic
 // may have older records. A line is printed before and after the measured part, so that the caller can read CPU times.
 func steady(o options) result {
 	values := makeValues(o.recordBytes)
 	primer := newProducer(o, 0, kgo.RecordPartitioner(kgo.ManualPartitioner()))
-	admin := kadm.NewClient(primer)
-	ends := must(admin.ListEndOffsets(ctx, o.topic))
+	ends := must(kadm.NewClient(primer).ListEndOffsets(ctx, o.topic))
 	check(ends.Error())
 	origin := time.Now()
 	var isMeasuring atomic.Bool
 	readers := make([]*groupReader, o.groups)
 	for index := range readers {
 		group := fmt.Sprintf("%s-%d-%d", o.topic, origin.UnixNano(), index)
-		check(admin.CommitAllOffsets(ctx, group, ends.Offsets()))
-		readers[index] = &groupReader{values: values, client: newConsumer(o, kgo.ConsumerGroup(group), kgo.FetchMaxWait(500*time.Millisecond))}
+		// The groups commit nothing, because the offsets of 10,000 partitions exceed the size of a batch.
+		client := newConsumer(o, kgo.ConsumerGroup(group), kgo.DisableAutoCommit(), kgo.FetchMaxWait(500*time.Millisecond),
+			kgo.AdjustFetchOffsetsFn(func(context.Context, offsets) (offsets, error) { return ends.KOffsets(), nil }))
+		readers[index] = &groupReader{values: values, client: client}
 		go readers[index].readSteadily(ends[o.topic], origin, &isMeasuring)
 	}
 	sent := 0

@@ -13,6 +13,10 @@ const NODE_IDS = [1, 2, 3]
 const LISTENERS = ['PLAINTEXT', 'CONTROLLER', 'SASL_SSL', 'SSL']
 const PREFIX = 'bench-'
 const READY_WITHIN_MS = 300_000
+/** A controller rejects a request that needs more than 10,000 metadata records. */
+const PARTITIONS_PER_STEP = 1_000
+/** Each check that a new partition serves fetches the metadata of its whole topic. */
+const CHECKED_PARTITIONS_MAX = 12
 
 const SETTINGS = {
   ...KERNEL_TUNED_BUFFERS,
@@ -120,9 +124,16 @@ export class SecuredCluster {
         : NODE_IDS.map((_, index) => NODE_IDS[((isSpread ? partition : 0) + index) % NODE_IDS.length]!),
     )
     const configs = { 'min.insync.replicas': String(Math.min(2, replicas)) }
-    succeeded(await this.client.admin.topics.create([{ name, assignment, configs }]))
-    await untilKnown(this.nodes, name, partitions)
-    await Promise.all(assignment.map((_, partition) => this.client.admin.partitions.bounds({ topic: name, partition })))
+    const { admin } = this.client
+    for (let first = 0; first < partitions; first += PARTITIONS_PER_STEP) {
+      const added = assignment.slice(first, first + PARTITIONS_PER_STEP)
+      const count = first + added.length
+      if (first === 0) succeeded(await admin.topics.create([{ name, assignment: added, configs }]))
+      else succeeded(await admin.topics.createPartitions([{ topic: name, count, assignment: added }]))
+      await untilKnown(this.nodes, name, count)
+      const newest = added.map((_, index) => first + index).slice(-CHECKED_PARTITIONS_MAX)
+      await Promise.all(newest.map((partition) => admin.partitions.bounds({ topic: name, partition })))
+    }
     return name
   }
 
