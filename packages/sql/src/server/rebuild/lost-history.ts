@@ -1,14 +1,35 @@
 import { succeeded } from '@ottla/client'
+import type { Catalog } from '../../catalog/catalog.ts'
 import type { PersistentQuery } from '../../catalog/command.ts'
 import { isTableStep, listSteps } from '../../catalog/query-plan.ts'
 import { describeTopic } from '../cluster/kafka-cluster.ts'
 import { readTopicIds } from '../cluster/query-origin.ts'
 import { inputTopicsOf } from '../queries/query-application.ts'
 import type { ServiceContext } from '../service-context.ts'
+import { listNewWriters, startsAtEnd } from './new-writers.ts'
 import { listOffsets } from './staging.ts'
 
 /** Returns why the sources of a query lack records that its result depends on, or undefined if they have them all. */
 export async function findLostHistory(
+  context: ServiceContext,
+  catalog: Catalog,
+  query: PersistentQuery,
+  oldId: string,
+): Promise<string | undefined> {
+  const loss = await findLostInput(context, query, oldId)
+  if (loss !== undefined) return loss
+  // These reasons name nothing, because the caller may not be allowed to see the writers' sources.
+  for (const writer of listNewWriters(catalog, query, oldId)) {
+    const starts = context.originOf?.(writer.id)?.start?.offsets
+    if (startsAtEnd(context, writer) && (starts?.some(({ offset }) => offset > 0) ?? true))
+      return 'a new source comes from a query that starts at the end of its input'
+    if ((await findLostInput(context, writer, writer.id)) !== undefined)
+      return 'a new source comes from a query whose input may have lost records'
+  }
+  return undefined
+}
+
+async function findLostInput(
   { client, originOf }: ServiceContext,
   query: PersistentQuery,
   oldId: string,

@@ -126,6 +126,31 @@ test('a rebuild that retention overtakes leaves the table alone, and can be canc
     expect((await sql.client.admin.topics.list()).filter(({ name }) => name.includes(queryId))).toEqual([])
   }, ''))
 
+const FROM_COPY = 'REBUILD TABLE t AS SELECT k, COUNT(*) AS c FROM copied GROUP BY k;'
+const COPY_ALL = "SET 'auto.offset.reset'='earliest'; CREATE STREAM copied AS SELECT * FROM s;"
+
+test('a new source whose query has missed records needs PARTIAL', () =>
+  run(async (sql) => {
+    await sql.execute("SET 'auto.offset.reset'='latest'; CREATE STREAM recent AS SELECT * FROM s;")
+    expect(await sql.attempt(FROM_COPY.replace('copied', 'recent'))).toContain('starts at the end of its input')
+    succeeded(await sql.client.admin.topics.deleteRecords([{ topic: 's', partition: 0, offset: 1 }]))
+    await sql.execute(COPY_ALL)
+    expect(await sql.attempt(FROM_COPY)).toContain('whose input may have lost records')
+  }, ''))
+
+test('a rebuild waits for the query that writes its new source', () =>
+  run(async (sql) => {
+    const { queryId } = (await sql.execute(COPY_ALL)).commandStatus
+    await sql.execute(`PAUSE ${queryId};`)
+    await sql.write('s', rowsOf('a'))
+    await sql.execute(FROM_COPY)
+    await sql.world.sleep(30_000)
+    expect(await sql.query("SELECT c FROM t WHERE k = 'a';")).toEqual(['3'])
+    await sql.execute(`RESUME ${queryId};`)
+    await reach(sql, undefined)
+    expect((await readVersions(sql, 'a')).slice(-2)).toEqual([{ C: 3 }, { C: 3 }])
+  }))
+
 test('a rebuild keeps the key and the columns of a table', () =>
   run(async (sql) => {
     expect(await sql.attempt('REBUILD TABLE t AS SELECT n, COUNT(*) AS c FROM s GROUP BY n;')).toContain('SWAP WITH')

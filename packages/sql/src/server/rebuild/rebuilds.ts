@@ -8,6 +8,7 @@ import type { PersistentQueries } from '../queries/persistent-queries.ts'
 import { applicationIdOf, inputTopicsOf, stagingTopicOf } from '../queries/query-application.ts'
 import { buildQuery } from '../queries/query-runner.ts'
 import type { ServiceContext } from '../service-context.ts'
+import { listNewWriters } from './new-writers.ts'
 import { listLatestRows, listOffsets, readRange } from './staging.ts'
 
 const POLL_MS = 200
@@ -96,7 +97,10 @@ class Phase {
       case 'building':
       case 'draining':
         await this.#sleep(SETTLE_MS)
-        await this.#catchUp()
+        if (phase === 'building')
+          for (const writer of listNewWriters(commands.state.catalog, this.#query, replacedId))
+            await this.#catchUp(writer)
+        await this.#catchUp(this.#query)
         return { replacedId, phase: phase === 'building' ? 'draining' : 'serving' }
       case 'serving':
         await this.#sleep(SETTLE_MS)
@@ -120,19 +124,19 @@ class Phase {
     }
   }
 
-  /** Waits until the present input has passed through the query. Each round takes it through one more topic. */
-  async #catchUp(): Promise<void> {
-    const { context, persistent } = this.#parts
+  /** Waits until the present input has passed through a query. Each round takes it through one more topic. */
+  async #catchUp(query: PersistentQuery): Promise<void> {
+    const { context, commands, persistent } = this.#parts
     const { client, settings, gaps } = context
-    const { id } = this.#query
+    const { id } = query
     const groupId = applicationIdOf(settings, id)
-    await this.#waitUntil(() => persistent.runners.get(id)?.current?.app.state === 'running')
-    const internal = [...buildQuery(context, this.#query).topology.internalTopics.keys()].map(
-      (name) => `${groupId}-${name}`,
-    )
-    for (const topics of [inputTopicsOf(this.#query), ...internal.map(() => internal)]) {
+    const waitUntil = (isDone: () => boolean | Promise<boolean>) =>
+      this.#waitUntil(() => !commands.state.catalog.queries.has(id) || isDone())
+    await waitUntil(() => persistent.runners.get(id)?.current?.app.state === 'running')
+    const internal = [...buildQuery(context, query).topology.internalTopics.keys()].map((name) => `${groupId}-${name}`)
+    for (const topics of [inputTopicsOf(query), ...internal.map(() => internal)]) {
       const ends = await Promise.all(topics.map((topic) => listOffsets(client, topic, 'latest')))
-      await this.#waitUntil(async () => {
+      await waitUntil(async () => {
         const committed = await client.admin.groups.committed(groupId)
         for (const [index, topic] of topics.entries()) {
           const from = await listOffsets(client, topic, 'earliest')
@@ -146,7 +150,7 @@ class Phase {
       })
     }
     await gaps.stored
-    await this.#waitUntil(() => persistent.runners.get(id)?.state === 'RUNNING')
+    await waitUntil(() => persistent.runners.get(id)?.state === 'RUNNING')
   }
 
   /** Leaves the copy to the server with the first task, which only saves work. */

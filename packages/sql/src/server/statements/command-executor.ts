@@ -127,7 +127,7 @@ export class CommandExecutor {
     const findLoss = async (query: PersistentQuery, oldId: string) => {
       // The response names topics and offsets.
       await this.#authorize({ kind: 'putQuery', query }, catalog, session.caller, 'allowsOrIsMissing')
-      return findLostHistory(context, query, oldId)
+      return findLostHistory(context, catalog, query, oldId)
     }
     const given = {
       ...session.toPlanContext(context, catalog, sequence),
