@@ -224,6 +224,30 @@ test('a table gains an aggregate for its reader, and needs a flag once its sourc
   })
 })
 
+test('a plan reports what a rename, an edit or added partitions do to the results so far', async () => {
+  const file = ({ name = 'past_a', topic = 'past_a', least = 0, sum = 'SUM(n)', partitions = 1, set = '' }) => ({
+    prefixes: ['past_'],
+    topics: { past_in: { partitions } },
+    sql: [
+      "CREATE STREAM past_in (k STRING KEY, n INT) WITH (KAFKA_TOPIC='past_in', VALUE_FORMAT='JSON');",
+      `${set} CREATE STREAM ${name} WITH (KAFKA_TOPIC='${topic}') AS SELECT * FROM past_in WHERE n > ${least};`,
+      `CREATE TABLE past_sums AS SELECT k, ${sum} AS total FROM ${name} GROUP BY k;`,
+      'CREATE TABLE past_counts AS SELECT k, COUNT(*) AS c FROM past_in GROUP BY k;',
+    ],
+  })
+  const check = async (edit: Parameters<typeof file>[0], code: number, message: RegExp, ...flags: string[]) =>
+    expect.soft(await run('plan', file(edit), ...flags)).toMatchObject({ code, err: expect.stringMatching(message) })
+  expect((await apply(file({}))).err).not.toContain('warning')
+  await check({ name: 'past_b' }, 1, /PAST_A already writes to the topic past_a/)
+  await check({ name: 'past_b', least: 1 }, 1, /PAST_A already writes/, '--prune')
+  const moved = { name: 'past_b', topic: 'past_b' }
+  await check({ ...moved, set: "SET 'auto.offset.reset'='latest';" }, 1, /PAST_SUMS: It would lose its rows/)
+  await check({ ...moved, set: "SET 'auto.offset.reset'='earliest';" }, 0, /^$/)
+  await check({ least: 1 }, 0, /PAST_SUMS can differ .* PAST_A applies only to new records/)
+  await check({ sum: 'SUM(n) * 2' }, 0, /PAST_SUMS keeps the rows/)
+  await check({ partitions: 2 }, 0, /past_a keeps partitions: 1, but would get 2.*REBUILD TABLE PAST_COUNTS;/s)
+})
+
 test('--current keeps the exact types that a source got from its defaults', async () => {
   const sql = ["CREATE STREAM exact WITH (KAFKA_TOPIC='exact', VALUE_FORMAT='AVRO');"]
   await apply({ defaults: 'safe-v1', topics: { exact: {} }, schemas: { 'exact-value': avro('Order', ['id']) }, sql })

@@ -16,6 +16,8 @@ export interface Preview {
   readonly columns?: { readonly from: string; readonly to: string }
   /** Set if the table needs a rebuild. `loss` says why its sources lack records. */
   readonly rebuild?: { readonly loss?: string }
+  /** Set if its topic has inherited its partition count from a topic that will grow. */
+  readonly partitions?: { readonly from: number; readonly to: number }
   readonly warnings: readonly string[]
   readonly problem?: string
 }

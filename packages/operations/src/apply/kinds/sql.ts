@@ -17,6 +17,7 @@ import { escapeVariables } from '../file/variables.ts'
 import { topicNamed } from '../graph.ts'
 import { describeError, identify } from '../sql-text.ts'
 import { type Existing, readCatalog } from './sql-catalog.ts'
+import { checkSharedTopic, reportKeptHistory } from './sql-history.ts'
 import { previewDeclared, requestPreviews, type Statement } from './sql-preview.ts'
 import { rebuildTable } from './sql-rebuild.ts'
 import {
@@ -53,13 +54,14 @@ export const sql: Adapter<SqlState, Work> = {
     return { ...catalog, statements, settings: await readScriptSettings(services, declaration) }
   },
 
-  plan(declaration, state, _options, findings) {
+  plan(declaration, state, options, findings) {
     reportWeakenings(state.settings, declaration, findings)
     if (state.statements.some(({ preview }) => preview === undefined))
       findings.warn(
         undefined,
         'this SQL server cannot preview statements, so a changed schema does not reach them; upgrade it',
       )
+    reportKeptHistory(state.statements, declaration, findings)
     // The sources and views whose readers may no longer be what their statements say.
     const changed = new Set<string>()
     return state.statements.flatMap((statement): Step<Work>[] => {
@@ -69,6 +71,7 @@ export const sql: Adapter<SqlState, Work> = {
       const step = { name: key, label, at, work: { request, statement } }
       if (!hasRun && current === undefined) {
         rejectSecondInsert(statement, declaration, state, findings)
+        checkSharedTopic(statement, state.existing, declaration, options, findings)
         return [{ ...step, action: 'create', differences: [] }]
       }
       if (hasRun) compareSettings(state.settings, statement, current?.query, findings)

@@ -4,6 +4,7 @@ import { messageOf, nextTurn } from '@ottla/platform'
 import type { SchemaText } from '@ottla/serdes'
 import type { Catalog } from '../../catalog/catalog.ts'
 import { isShadow, NEWEST_VERSION } from '../../catalog/command.ts'
+import { findTrustedSources } from '../../catalog/key-placement.ts'
 import { formatColumns } from '../../catalog/source.ts'
 import { ClusterSandbox } from '../../engine/cluster.ts'
 import { type CommandStatement, isCommandStatement, planColumns } from '../../engine/prepare.ts'
@@ -19,6 +20,9 @@ import { splitStatements } from '../../syntax/split.ts'
 import type { StatementOf } from '../../syntax/statement.ts'
 import type { SqlCaller } from '../cluster/caller.ts'
 import { KafkaCluster } from '../cluster/kafka-cluster.ts'
+import { inputTopicsOf } from '../queries/query-application.ts'
+import { adviseRebuild } from '../queries/query-gaps.ts'
+import { listNewWriters, startsAtEnd } from '../rebuild/new-writers.ts'
 import { ServiceError } from '../service-error.ts'
 import { CommandExecutor, type ExecutorParts } from './command-executor.ts'
 import type { Entity } from './entity.ts'
@@ -44,6 +48,8 @@ interface Preview {
   columns?: { readonly from: string; readonly to: string }
   /** Set if the table needs REBUILD TABLE. `loss` says why its sources lack records. */
   rebuild?: { readonly loss?: string | undefined }
+  /** Set if its topic has inherited its partition count from a topic that will grow. */
+  partitions?: { readonly from: number; readonly to: number }
   warnings: string[]
   problem?: string
 }
@@ -87,6 +93,8 @@ class Previewer {
   readonly #parts: ExecutorParts
   readonly #caller: SqlCaller
   readonly #cluster: ClusterSandbox
+  /** The topics that are new or will grow, with their partition counts. */
+  readonly #planned = new Map<string, number>()
   #catalog: Catalog
   #sequence: number
 
@@ -99,8 +107,9 @@ class Previewer {
   }
 
   async assume({ topics, schemas }: Script): Promise<void> {
-    for (const { name, partitions } of topics)
-      await this.#cluster.createTopic({ name, partitions: Number(partitions) || 1, replicas: undefined, configs: {} })
+    for (const { name, partitions } of topics) this.#planned.set(name, Number(partitions) || 1)
+    for (const [name, partitions] of this.#planned)
+      await this.#cluster.createTopic({ name, partitions, replicas: undefined, configs: {} })
     for (const { subject, ...text } of schemas) {
       // The server reads the references with its own login, and the columns would show their fields.
       for (const reference of text.references ?? [])
@@ -140,6 +149,7 @@ class Previewer {
           const other = catalog.rebuilderOf(name)
           if (other && isShadow(other) && other.statement !== old?.statement)
             preview.warnings.push(`${other.id} will give it another query; to cancel that, run TERMINATE ${other.id}`)
+          await this.#checkGrowth(statement, catalog, preview)
           break
         }
         const planning = { session, catalog, cluster, sequence: ++this.#sequence }
@@ -151,12 +161,29 @@ class Previewer {
         this.#catalog = after.catalog
         preview.topic = after.catalog.sources.get(name)?.topic
         preview.warnings = after.message.split('. Warning: ').slice(1)
+        await this.#checkGrowth(statement, catalog, preview)
       } catch (error) {
         preview.problem = messageOf(showTodaysForm(hideSuggestion(error, context), source))
       }
       break
     }
     return preview
+  }
+
+  /** Adds the effects of added partitions on the existing query of a statement. */
+  async #checkGrowth(statement: CommandStatement, before: Catalog, preview: Preview): Promise<void> {
+    if (statement.kind !== 'createAs' && statement.kind !== 'createSource') return
+    const query = before.creatorOf(statement.name)
+    if (query === undefined) return
+    const grown = [...findTrustedSources(query.plan.step).keys()].find((topic) => this.#planned.has(topic))
+    if (grown !== undefined && preview.rebuild === undefined)
+      preview.warnings.push(
+        `Its state depends on the partitions of ${grown}, so its query can fail when they are added. ${adviseRebuild(query)}`,
+      )
+    const to = this.#planned.get(inputTopicsOf(query)[0]!)
+    if (to === undefined || statement.properties.some(({ name }) => name === 'PARTITIONS')) return
+    const from = (await this.#cluster.describeTopic(query.plan.target.topic))?.partitions
+    if (from !== undefined && from !== to) preview.partitions = { from, to }
   }
 
   /** Chooses between replacing a table's query and rebuilding the table, and returns the outcome. */
@@ -178,8 +205,21 @@ class Previewer {
     const loss = rebuilt.status === 'fulfilled' ? rebuilt.value.message.split('. Warning: ')[1] : undefined
     if (replaced.status === 'fulfilled' && (loss !== undefined || rebuilt.status === 'rejected')) return replaced.value
     if (rebuilt.status === 'rejected') throw rebuilt.reason
-    preview.rebuild = { loss }
     const { catalog } = rebuilt.value
+    const { context, commands } = this.#parts
+    const empty = listNewWriters(catalog, catalog.rebuilderOf(name)!, catalog.creatorOf(name)!.id).find(
+      (writer) => !commands.state.catalog.sources.has(writer.sink) && startsAtEnd(context, writer),
+    )
+    // This is not left to the flag for data loss, which a rename needs anyway to delete the old name.
+    if (empty !== undefined)
+      throw new SqlError(
+        'invalid-replace',
+        `It would lose its rows, because the new ${empty.sink} gets only new records.`,
+        {
+          hint: `Add SET 'auto.offset.reset'='earliest'; before the statement of ${empty.sink}.`,
+        },
+      )
+    preview.rebuild = { loss }
     const change = { kind: 'advanceRebuild', id: catalog.rebuilderOf(name)!.id, rebuild: undefined } as const
     return { catalog: catalog.apply({ version: NEWEST_VERSION, statement: text, change }), message: '' }
   }
