@@ -4,7 +4,7 @@ set -eu
 
 # In Confluent's and Debezium's images, sh is bash. Health checks rely on that for /dev/tcp, and init steps for arrays.
 ln -sf bash /bin/sh
-install -m 0755 "$(dirname "$0")/cub" /usr/local/bin/
+install -m 0755 "$(dirname "$0")/cub" "$(dirname "$0")/confluent-hub" /usr/local/bin/
 
 # A custom `command:` usually calls the start script of its image.
 mkdir -p /etc/confluent/docker

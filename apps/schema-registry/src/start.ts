@@ -49,7 +49,7 @@ export async function startRegistry({ settings, env, logger, waitForKafka }: Sta
   )
   if (settings.has('kafkastore.connection.url') && !settings.has('kafkastore.bootstrap.servers')) {
     throw new UsageError(
-      'the registry cannot find brokers through ZooKeeper; set kafkastore.bootstrap.servers. In a container, add this variable, with the address that the broker advertises to other containers:\n  SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS=PLAINTEXT://kafka:9092',
+      'the registry cannot find brokers through ZooKeeper; set kafkastore.bootstrap.servers. In a container, add this variable, with the address that the broker advertises to other containers in its KAFKA_ADVERTISED_LISTENERS:\n  SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS=PLAINTEXT://HOST:PORT',
     )
   }
   const { port = '8081' } = takeOptions(settings, { port: 'string' })

@@ -158,7 +158,11 @@ test("the flags of Kafka 3.9's tools work", async () => {
   )
   expect((await tool('kafka-configs --alter --force --topic old --add-config retention.ms=5000000')).code).toBe(0)
   for (const line of ['kafka-topics --list --zookeeper zk:2181', 'kafka-acls --authorizer-properties a=b --list']) {
-    expect(await run(line)).toMatchObject({ code: 1, out: '', err: expect.stringContaining('Use --bootstrap-server') })
+    expect(await run(line)).toMatchObject({
+      code: 1,
+      out: '',
+      err: expect.stringMatching(/Use --bootstrap-server.*advertises to other containers/s),
+    })
   }
 })
 

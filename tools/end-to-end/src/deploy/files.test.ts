@@ -21,6 +21,11 @@ test("the Dockerfile and the systemd units run every app's command", () => {
   for (const target of TARGETS) expect(dockerfile).toMatch(new RegExp(`^FROM \\S+ AS ${target}$`, 'm'))
 })
 
+test('confluent-hub fails, and says what to do instead', async () => {
+  const result = await runProgram('sh', [join(root, 'deploy/image/confluent-hub'), 'install', 'acme/sink:latest'])
+  expect(result).toMatchObject({ code: 1, stderr: expect.stringContaining('keep the Java image') })
+})
+
 test.skipIf(!isInstalled('systemd-analyze'))('the systemd units are valid (needs systemd-analyze)', async () => {
   const { code, stderr } = await runProgram('systemd-analyze', ['verify', ...units])
   // An unknown directive causes only a warning, so check stderr as well as the exit code.

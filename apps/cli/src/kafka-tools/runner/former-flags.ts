@@ -21,8 +21,10 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
 }
 
 const ZOOKEEPER_ADVICE =
-  "The tools no longer connect to ZooKeeper. Use --bootstrap-server HOST:PORT with a broker's address (usually port " +
-  '9092), and --command-config FILE for TLS and logins. This also works with brokers that still use ZooKeeper.\n' +
+  "The tools no longer connect to ZooKeeper. Use --bootstrap-server HOST:PORT with a broker's address, and " +
+  '--command-config FILE for TLS and logins. This also works with brokers that still use ZooKeeper.\n' +
+  'In a container, use the address that the broker advertises to other containers: the entry of its ' +
+  'KAFKA_ADVERTISED_LISTENERS that has its service name, and not localhost.\n' +
   'To move such a cluster to Ottla, see ottla migrate from-zookeeper --help.'
 
 /** Explanations of the flags that need ZooKeeper, which Kafka 4 and Ottla do not have. */

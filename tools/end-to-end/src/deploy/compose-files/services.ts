@@ -78,11 +78,11 @@ export function readVariable({ env }: Service, name: string): string | undefined
   return env[`KAFKA_CFG_${name}`] ?? env[`KAFKA_${name}`] ?? env[name]
 }
 
-function describeService(name: string, definition: Definition): Service {
+export function describeService(name: string, definition: Definition): Service {
   const { image = '', environment = {}, networks = {}, entrypoint, command } = definition
   const imageName = image.split('/').at(-1)!.split(/[:@]/)[0]!
   const target = Object.entries(TARGETS).find(([, pattern]) => pattern.test(imageName))?.[0]
-  const script = [...(entrypoint ?? []), ...(command ?? [])].join(' ')
+  const script = [...(entrypoint ?? []), ...(command ?? [])].join(' ').trim()
   const env = Object.fromEntries(
     Object.entries(environment).flatMap(([key, value]) => (value === null ? [] : [[key, replaceAddresses(value)]])),
   )
