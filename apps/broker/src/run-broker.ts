@@ -38,6 +38,7 @@ import type { BrokerMonitoring } from './monitoring/broker-monitoring.ts'
 import { createThreadedNetwork, observeNetworkThreads } from './network-threads.ts'
 import { NodeLink } from './node-link.ts'
 import { BrokerSchemas, type LocalRegistry } from './schemas/broker-schemas.ts'
+import { suggestCommands } from './suggested-commands.ts'
 
 /**
  * Startup options, with which `ottla-broker` and `kafka-server-start` change the default behaviour of `ottla broker
@@ -279,21 +280,10 @@ function bannerOf(
     `data in       ${folders}${broker.isNewlyFormatted ? ' (new)' : ''}`,
     ...(monitoring?.listeners ?? []).map(({ host, port }) => `metrics on    http://${addressOf(host, port)}/metrics`),
     ...moreLines,
-    ...firstCommandsOf(listeners, config).map((command) => `try           ${command}`),
+    ...suggestCommands(listeners, config).map((command) => `try           ${command}`),
     `ready in      ${Math.round(performance.now() - launchMs())} ms`,
     '',
   ].join('\n')
-}
-
-/** Returns commands to suggest in the banner. A secured listener needs credentials, which the user must supply. */
-function firstCommandsOf(listeners: Broker['listeners'], config: BrokerConfig): string[] {
-  const plain = listeners.find(({ name }) =>
-    config.listeners.some((each) => each.name === name && each.securityProtocol === 'PLAINTEXT'),
-  )
-  if (plain !== undefined) return [`kcat -L -b ${reachableAddressOf(plain)}`]
-  return listeners
-    .slice(0, 1)
-    .map((first) => `ottla cluster describe -b ${reachableAddressOf(first)} --command-config client.properties`)
 }
 
 /**
