@@ -20,9 +20,14 @@ export const descriptionSchema = z.object({
 export type ClusterDescription = z.infer<typeof descriptionSchema>
 export type Choices = Partial<Pick<ClusterDescription, 'layout' | 'store'>>
 
+/** Returns the path of a store that is a shared directory. */
+export function findStoreDirectory(store: string | undefined): string | undefined {
+  return store === undefined ? undefined : parseStorageUrl(store, () => false).settings['storage.root']
+}
+
 export function describeNewCluster(nodes: ClusterNode[], { layout, store }: Choices): ClusterDescription {
   checkNodes(nodes)
-  const root = store === undefined ? undefined : parseStorageUrl(store, () => false).settings['storage.root']
+  const root = findStoreDirectory(store)
   if (root !== undefined && !isAbsolute(root))
     throw new UsageError(
       `--store needs a URL such as s3://${root || 'bucket'}, or the absolute path of a shared directory`,

@@ -60,6 +60,19 @@ it('writes private files that nodes accept, and adds a node and renews without l
   }
 })
 
+it.each([
+  ['systemd', 'add ReadWritePaths="/mnt/cold"', ['metrics.listen=127.0.0.1:9095']],
+  ['container', 'mount the shared directory at /mnt/cold', ['port 9404']],
+])(
+  'says how a node in the %s layout reaches a shared directory, and where its metrics are',
+  async (layout, step, metrics) => {
+    const { directory, init } = setUp()
+    expect((await init(...HOSTS, '--layout', layout, '--store', 'file:///mnt/cold')).err).toContain(step)
+    const settings = readFileSync(join(directory, 'node-1/server.properties'), 'utf8')
+    expect(settings.match(/metrics\.listen=.*|port 9404/g)).toEqual(metrics)
+  },
+)
+
 it('signs with an intermediate authority of the user, and keeps no copy of its key', async () => {
   const { folder, init, readAll, openssl } = setUp()
   const request = 'req -x509 -nodes -days 90 -addext keyUsage=keyCertSign -newkey'

@@ -22,6 +22,7 @@ import {
   describeNewCluster,
   descriptionSchema,
   extendCluster,
+  findStoreDirectory,
 } from './cluster-description.ts'
 import { CONTROLLER_COUNT, formatAddress, parseNodes } from './nodes.ts'
 import { formatAdminProfile, formatServerSettings, nodeSubjectOf } from './settings-files.ts'
@@ -111,7 +112,7 @@ function writeCluster(hosts: readonly string[], options: InitOptions): void {
   if (hasNewNodes) files.set(DESCRIPTION, `${JSON.stringify(cluster, null, 2)}\n`)
   for (const [name, text] of files) writePrivately(join(directory, name), text)
   printRows(rows, ['node', 'address', 'change', 'expires', 'directory'], options.output)
-  if (hasNewNodes) printNotice(`for the new nodes, ${START[cluster.layout]}`)
+  if (hasNewNodes) printStartSteps(cluster)
   if (renew && cluster.layout !== 'in-place')
     printNotice('copy each node.pem to its host. A running node loads it by itself')
   if (before !== undefined) return
@@ -119,6 +120,18 @@ function writeCluster(hosts: readonly string[], options: InitOptions): void {
   printNotice(
     `keep a copy of ${directory} in a safe place${cluster.store === undefined ? '' : '. Nothing in the store can be read without store.pem'}`,
   )
+}
+
+function printStartSteps({ layout, store }: ClusterDescription): void {
+  printNotice(`for the new nodes, ${START[layout]}`)
+  const shared = findStoreDirectory(store)
+  if (shared === undefined) return
+  if (layout === 'container')
+    printNotice(`also mount the shared directory at ${shared} in each container, writable for the user 1000`)
+  if (layout === 'systemd')
+    printNotice(
+      `before the start, mount ${shared} on each host, writable for the user ottla. Run systemctl edit ottla-broker, and add ReadWritePaths="${shared}" under [Service]`,
+    )
 }
 
 function readDescription(directory: string): ClusterDescription | undefined {

@@ -31,9 +31,13 @@ export function formatServerSettings(cluster: ClusterDescription, id: number, di
       'advertised.listeners': listenersAt(node.host),
       'log.dirs': `${state}/data`,
     },
-    'Metrics and probes have no login. Change this to a private address that Prometheus can reach.': {
-      'metrics.listen': formatAddress({ ...node, host: loopback ?? '127.0.0.1' }, 'METRICS'),
-    },
+    ...(layout === 'container'
+      ? { 'The image serves metrics and probes on port 9404, without a login. OTTLA_METRICS_LISTEN changes that.': {} }
+      : {
+          'Metrics and probes have no login. Change this to a private address that Prometheus can reach.': {
+            'metrics.listen': formatAddress({ ...node, host: loopback ?? '127.0.0.1' }, 'METRICS'),
+          },
+        }),
     'The cluster': {
       'controller.quorum.voters': nodes
         .slice(0, CONTROLLER_COUNT)
