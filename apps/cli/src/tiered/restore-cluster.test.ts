@@ -1,6 +1,6 @@
 // @module-tag slow
 import { generateKeyPairSync } from 'node:crypto'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { startDiskBroker } from '@ottla/broker/testing'
@@ -242,6 +242,14 @@ it('moves groups back to before the results that were lost, unless they are exem
   // On a slow machine, the history may have been thinned out.
   expect([0, 2]).toContain(billing)
   expect(err).toMatch(new RegExp(`billing goes back to .* repeats up to ${5 - billing!} more records`))
+
+  // In a cluster that is only minutes old, even the first point is newer than the loss.
+  const points = readdirSync(join(old.snapshot, 'points'))
+    .filter((name) => !name.includes('.'))
+    .map((name) => join(old.snapshot, 'points', name))
+    .sort((a, b) => statSync(b).mtimeMs - statSync(a).mtimeMs)
+  for (const path of points.slice(1)) rmSync(path)
+  expect((await next.restore('--snapshot', old.id, '--dry-run')).err).toMatch(/billing goes back to .* up to 5 more/)
 })
 
 it('reports an ambiguous, damaged or incomplete snapshot, and a cluster that is not empty', async () => {

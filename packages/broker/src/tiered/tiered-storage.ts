@@ -167,6 +167,7 @@ export class TieredStorage implements RemoteRecords {
 
   /** Starts the background work. */
   start(): void {
+    this.#saver.noteStart()
     this.#track(this.#run())
   }
 

@@ -41,6 +41,8 @@ it.each([
   ['another broker saved the newest point', [pointAt(90, { groups: { 1: [] } }), pointAt(60)], { endOffset: 90 }, 60],
   ['results were deleted before their copy', [pointAt(90, { starts: { invoices: [70] } }), pointAt(60)], undefined, 60],
   ['it is newer than the loss', [...HISTORY, pointAt(0, { groups: null })], undefined, 10],
+  ['the loss is older than the first point of a new cluster', [pointAt(90, { noGroupsAtMs: 0 })], undefined, 10],
+  ['a new cluster has a later point', [pointAt(90, { noGroupsAtMs: 0 }), pointAt(60)], { endOffset: 89 }, 60],
   ['its input has expired since', [...HISTORY, pointAt(5)], { endOffset: 5 }, 10],
 ])('finds the newest safe offset of a group if %s', async (_, history, invoices, offset) => {
   const notes = offset === 90 ? '' : expect.stringContaining(`repeats up to ${90 - offset} more records`)

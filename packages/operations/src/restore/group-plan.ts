@@ -73,7 +73,7 @@ export function planGroups(
     )
   if (atRisk.unknown.length > 0)
     notes.push(
-      `these groups can skip restored records, because no offsets from before the loss are known: ${atRisk.unknown.join(', ')}.${cause} If one writes to topics, move it back with ottla groups reset-offsets before it starts`,
+      `these groups can skip restored records, because no offsets from before the loss are known: ${atRisk.unknown.join(', ')}.${cause} If one writes to topics, move it back before it starts. This skips nothing, but repeats all its records: ottla groups reset-offsets GROUP --all-topics --to-earliest --execute`,
     )
   if (atRisk.stateful.length > 0)
     notes.push(

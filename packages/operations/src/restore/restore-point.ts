@@ -32,11 +32,13 @@ export async function choosePoints(
   const points = new Map<number, { savedMs: number; groups: readonly SavedGroup[] }>()
   let waiting = Array.from({ length: offsetsPartitions }, (_, number) => number)
   let limitedBy: string | undefined
+  let noGroupsAtMs: number | undefined
   for (const name of await snapshot.listPoints()) {
     if (waiting.length === 0) break
     const part = await snapshot.read(name)
     if (part === undefined) continue
     const { savedMs, content } = part
+    noGroupsAtMs ??= content.noGroupsAtMs
     excuseDeleted(logs, content)
     const lost = findLoss(logs, content)
     limitedBy = lost ?? limitedBy
@@ -46,6 +48,9 @@ export async function choosePoints(
       if (groups !== undefined) points.set(number, { savedMs, groups })
     }
     waiting = waiting.filter((number) => !points.has(number))
+  }
+  if (noGroupsAtMs !== undefined) {
+    for (const number of waiting) points.set(number, { savedMs: noGroupsAtMs, groups: [] })
   }
   return { points, limitedBy }
 }

@@ -86,6 +86,8 @@ export interface RestorePoint {
   readonly groups: Readonly<Record<number, readonly SavedGroup[]>> | null
   readonly ends: SavedLogOffsets
   readonly starts: SavedLogOffsets
+  /** When the broker started, if the cluster had no groups then. That stands for a point before the first saved one. */
+  readonly noGroupsAtMs?: number | undefined
 }
 
 export interface SavedRecord {

@@ -34,12 +34,19 @@ export class ClusterSaver {
   #failedCount = 0
   /** The number of the interval in which this process last saved a restore point. */
   #pointRound: number | undefined
+  #noGroupsAtMs: number | undefined
 
   constructor(context: TieringContext, sources: ClusterSources & LeaderAccess) {
     this.#context = context
     this.#sources = sources
     this.#startedMs = context.clock.monotonicMs()
     context.metrics.observe(tieringMetrics.unsavedParts, () => this.#failedCount)
+  }
+
+  /** Call this when the broker has caught up with the metadata log. */
+  noteStart(): void {
+    const { clock, image } = this.#context
+    if (!image().topicsByName.has(CONSUMER_OFFSETS)) this.#noGroupsAtMs = clock.now()
   }
 
   /** Saves this broker's parts if the interval has passed. A part that fails keeps its previous content. */
@@ -117,7 +124,8 @@ export class ClusterSaver {
     const isFirst =
       this.#pointRound === undefined && !(await snapshot.listPoints()).includes(`points/${brokerId}-first`)
     const slot = isFirst ? 'first' : chooseSlot(round, this.#pointRound ?? round - 1)
-    await snapshot.write(this.#context, `points/${brokerId}-${slot}`, { groups, ends, starts })
+    const point = { groups, ends, starts, noGroupsAtMs: this.#noGroupsAtMs }
+    await snapshot.write(this.#context, `points/${brokerId}-${slot}`, point)
     this.#pointRound = round
   }
 
