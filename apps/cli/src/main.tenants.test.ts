@@ -1,10 +1,12 @@
 // @ts-nocheck
+
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runOttla } from './testing/run-ottla.ts'
 import { ALL_SERVICES, createSite, eventually, formatNode } from './testing/secured-platform.ts'
+import { EXEMPT_ROUTES, listTenantRequests } from './testing/tenant-requests.ts'
 
 /** Facts about the shop's topics that no request of the other team contains. */
 const FACTS = /shop\.(ledger|totals)|surcharge|zebra|987654321|shop-secret/i
@@ -98,7 +100,8 @@ test('two teams share all services with the permissions of the manual, and learn
     'services --operation write --operation create --topic default_ksql_processing_log',
     'services --operation read --operation write --operation describe-configs --prefixed --topic shop. --topic hr.',
     ...['shop', 'hr'].map(
-      (team) => `${team} --operation all --prefixed --topic ${team}. --group ${team}. --group connect-${team}.`,
+      (team) =>
+        `${team} --operation all --prefixed --topic ${team}. --group ${team}. --group connect-${team}. --group ottla-replay:${team}.`,
     ),
     'auditor --operation describe --operation describe-configs --cluster --topic shop.ledger',
   ])
@@ -266,6 +269,78 @@ test('two teams share all services with the permissions of the manual, and learn
       judge(`${service} ${method} ${url}`, await call('hr', service, method, path + query, body, headers))
     }
   }
+  const invalid = outcomes.flatMap((line) => /^(\S+ [A-Z]+ \/\S*) (400|415|422)$/.exec(line)?.[1] ?? [])
+
+  // An invalid body is rejected before any permission is checked, so each such route also gets one that works.
+  const ownSchema = JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'item', type: 'string' }] })
+  for (const name of ['hr.orders', 'hr.ledger']) await admin.admin.createTopic({ name, partitions: 1 })
+  const avro = { 'content-type': 'application/vnd.kafka.avro.v2+json' }
+  await succeed(
+    'hr',
+    'rest',
+    'POST',
+    '/topics/hr.orders',
+    { value_schema: ownSchema, records: [{ value: { item: 'pen' } }] },
+    avro,
+  )
+  const associations = [{ subject: 'shop.orders-value' }]
+  await succeed('shop', 'schema-registry', 'POST', '/associations', {
+    resourceName: 'shop.orders',
+    resourceNamespace: clusterId,
+    resourceId: 'zebra',
+    associations,
+  })
+  for (const team of ['hr', 'shop']) {
+    await admin.admin.groups.commit(`${team}.idle`, [{ topic: `${team}.orders`, partition: 0, offset: 1 }])
+    await succeed(
+      ...sql(team, `CREATE STREAM ${team}_in (item STRING) WITH (KAFKA_TOPIC='${team}.ledger', FORMAT='JSON')`),
+    )
+  }
+  const { 'audit.url': _url, 'audit.account.key': _key, ...plain } = report
+  const requests = listTenantRequests(clusterId, { ...plain, topics: 'hr.staff', ...ownLogins('hr') })
+  const covered = new Set([...requests.map(({ route }) => route), ...Object.keys(EXEMPT_ROUTES)])
+  expect.soft(invalid.filter((route) => !covered.has(route.replace('/contexts/:context', '')))).toEqual([])
+  const sessions = { hr: await signIn(call, 'hr'), admin: await signIn(call, 'admin') }
+  for (const { route, content, owner } of requests) {
+    const [service, method] = route.split(' ')
+    const parts = JSON.stringify(content).split('TEAM')
+    /** Sends the request with the shop's name in one place, and finds the errors inside a batch too. */
+    const send = async (user, foreign) => {
+      const sent = parts.reduce((text, part, index) => text + (index === foreign ? 'shop' : 'hr') + part)
+      const { status, text } = await call(
+        user,
+        service,
+        method,
+        ...JSON.parse(sent),
+        service === 'console'
+          ? sessions[user]
+          : route.startsWith('rest POST /topics')
+            ? { 'content-type': 'application/vnd.kafka.binary.v2+json' }
+            : {},
+      )
+      const inner = /"error_code":([45]\d\d)/.exec(text)?.[1]
+      return {
+        status: status < 300 ? Number(inner ?? status) : status,
+        text: sent.includes('shop.ledger') ? text.replaceAll('shop.ledger', '') : text,
+      }
+    }
+    for (let foreign = owner === 'admin' ? 0 : 1; foreign < parts.length; foreign++)
+      judge(
+        `${route}, valid, with ${foreign === 0 ? 'its own names' : `the other team's name ${foreign}`}:`,
+        await send('hr', foreign),
+      )
+    const { status, text } = await send(owner, 0)
+    expect.soft(status, `${route}: ${text}`).toBeLessThan(300)
+  }
+  // Two of these requests take a foreign name, which must then give no access and block nobody.
+  await succeed('hr', 'schema-registry', 'PUT', '/config/hr.alias-value', { alias: 'shop.orders-value' })
+  const alias = '/subjects/hr.alias-value/versions'
+  judge('schema-registry read through an alias', await call('hr', 'schema-registry', 'GET', `${alias}/1`))
+  judge(
+    'schema-registry write through an alias',
+    await call('hr', 'schema-registry', 'POST', alias, { schema: ownSchema }),
+  )
+  expect.soft((await call('shop', 'rest', 'POST', '/consumers/shop.offsets', { name: 'one' })).status).toBe(200)
   await expect(`${outcomes.sort().join('\n')}\n`).toMatchFileSnapshot('../testdata/tenant-outcomes.txt')
   expect((await call(...sql('shop', 'SELECT * FROM totals'))).text).toContain('zebra')
   expect(await succeed('shop', 'connect', 'GET', '/connectors/shop.report/status')).toMatchObject({
