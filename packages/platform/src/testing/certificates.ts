@@ -49,7 +49,7 @@ export class TestAuthority implements TestCertificate {
   /** X.509 in version 3, signed with ECDSA and SHA-256. */
   #signed(request: CertificateRequest, publicKey: KeyObject, extensions: readonly Uint8Array[]): string {
     const day = 86_400_000
-    const { name, notBefore = new Date(Date.now() - day), notAfter = new Date(Date.now() + 30 * day) } = request
+    const { name, notBefore = new Date(Date.now() - day), notAfter = new Date(Date.now() + 90 * day) } = request
     const algorithm = sequence(objectId('2a8648ce3d040302'))
     const serial = randomBytes(8)
     serial[0] = 1
