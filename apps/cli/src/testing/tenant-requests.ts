@@ -81,6 +81,7 @@ export function listTenantRequests(clusterId: string, report: object): TenantReq
     associations: [{ opType: 'UPSERT', associationType: 'value', subject }],
   }
   const text = { format: 'text', text: 'a' }
+  const always = { min: 0, max: Number.MAX_SAFE_INTEGER }
   return [
     own(
       'connect PUT /connector-plugins/:name/config/validate',
@@ -165,7 +166,12 @@ export function listTenantRequests(clusterId: string, report: object): TenantReq
     admin('console POST /api/delete-password', guest),
     admin('console POST /api/set-quota', { entity: { user: 'guest' }, quota: 'producer_byte_rate', value: 1e9 }),
 
-    admin('sql POST /internal/v1/table-rows', { table: 'TOTALS', partitions: [0] }),
+    admin('sql POST /internal/v1/table-rows', {
+      table: 'TOTALS',
+      partitions: [0],
+      windowStart: always,
+      windowEnd: always,
+    }),
     own('sql POST /inserts-stream', { target: 'TEAM_in' }),
     admin('tables POST /tables', { topic: 'TEAM.ledger', name: 'second' }),
     admin('tables POST /tables/:name/retry', {}, { name: 'default.sales' }),
