@@ -297,7 +297,7 @@ test('two teams share all services with the permissions of the manual, and learn
     )
   }
   const { 'audit.url': _url, 'audit.account.key': _key, ...plain } = report
-  const requests = listTenantRequests(clusterId, { ...plain, topics: 'hr.staff', ...ownLogins('hr') })
+  const requests = listTenantRequests(clusterId, queryId, { ...plain, topics: 'hr.staff', ...ownLogins('hr') })
   const covered = new Set([...requests.map(({ route }) => route), ...Object.keys(EXEMPT_ROUTES)])
   expect.soft(invalid.filter((route) => !covered.has(route.replace('/contexts/:context', '')))).toEqual([])
   const sessions = { hr: await signIn(call, 'hr'), admin: await signIn(call, 'admin') }
@@ -329,8 +329,11 @@ test('two teams share all services with the permissions of the manual, and learn
         `${route}, valid, with ${foreign === 0 ? 'its own names' : `the other team's name ${foreign}`}:`,
         await send('hr', foreign),
       )
-    const { status, text } = await send(owner, 0)
-    expect.soft(status, `${route}: ${text}`).toBeLessThan(300)
+    // An earlier request may have started a rebalance, or changed metadata that has not spread yet.
+    await eventually(async () => {
+      const { status, text } = await send(owner, 0)
+      expect(status, `${route}: ${text}`).toBeLessThan(300)
+    })
   }
   // Two of these requests take a foreign name, which must then give no access and block nobody.
   await succeed('hr', 'schema-registry', 'PUT', '/config/hr.alias-value', { alias: 'shop.orders-value' })

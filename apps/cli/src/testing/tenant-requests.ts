@@ -28,7 +28,7 @@ const [topic, subject, connector] = ['TEAM.orders', 'TEAM.orders-value', 'TEAM.r
 const place = { topic, partition: 0 }
 
 /** Each team has the topics `orders` and `ledger`, a subject and the stream `TEAM_in`. `report` is a sink's settings. */
-export function listTenantRequests(clusterId: string, report: object): TenantRequest[] {
+export function listTenantRequests(clusterId: string, queryId: string, report: object): TenantRequest[] {
   const parameters: Record<string, string> = {
     cluster_id: clusterId,
     broker_id: '1',
@@ -167,7 +167,7 @@ export function listTenantRequests(clusterId: string, report: object): TenantReq
     admin('console POST /api/set-quota', { entity: { user: 'guest' }, quota: 'producer_byte_rate', value: 1e9 }),
 
     admin('sql POST /internal/v1/table-rows', {
-      table: 'TOTALS',
+      table: queryId,
       partitions: [0],
       windowStart: always,
       windowEnd: always,

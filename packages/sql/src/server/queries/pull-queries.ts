@@ -189,6 +189,12 @@ export class PullQueries {
     this.#admit()
     this.runningCount++
     try {
+      // The next check's message would name the topic.
+      if (!(await permissions.allowsDescribing(caller, [target.topic])))
+        throw new ServiceError(
+          'deniedByKafka',
+          "The brokers' ACLs do not allow this user to describe the table's topic.",
+        )
       await permissions.require(caller, 'read', target.topic)
       if (read.keys === undefined) this.#checkScanAllowed(target)
       else budget.addToTotal(estimateSize(read.keys))
