@@ -669,6 +669,9 @@ importers:
       yaml:
         specifier: 'catalog:'
         version: 2.9.1
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
     optionalDependencies:
       koffi:
         specifier: 'catalog:'
