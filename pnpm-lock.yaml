@@ -670,7 +670,7 @@ importers:
         specifier: 'catalog:'
         version: 2.9.1
       zod:
-        specifier: 4.6.7
+        specifier: 'catalog:'
         version: 4.6.7
     optionalDependencies:
       koffi:
