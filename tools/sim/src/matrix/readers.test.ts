@@ -35,6 +35,7 @@ const WITHOUT_POSITION = [
   'packages/console/',
   'packages/http-logins/',
   'packages/operations/src/restore/',
+  'packages/operations/src/sync-tables.ts',
   'packages/tables/src/server/',
   'packages/testing/',
 ]
