@@ -61,9 +61,19 @@ it('applies the stored form of a swap, which is the only command of version 2', 
   expect(catalog.apply(JSON.parse(stored)).requireSource(a!.name).topic).toBe(b!.topic)
 })
 
+it('applies the stored form of the phases of a rebuild', () => {
+  const { catalog } = replayCommands(directoryOf(1))
+  const [oldId, id = ''] = catalog.queries.keys()
+  const advance = (rest: string) =>
+    JSON.parse(`{"version":9,"statement":"","change":{"kind":"advanceRebuild","id":"${id}"${rest}}}`)
+  const draining = catalog.apply(advance(`,"rebuild":{"phase":"draining","replacedId":"${oldId}"}`))
+  expect(draining.queries.get(id)!.rebuild).toEqual({ phase: 'draining', replacedId: oldId })
+  expect(draining.apply(advance('')).queries.get(id)!.rebuild).toBeUndefined()
+})
+
 it('has stored commands with every kind of change, step and expression, and with every aggregate', () => {
   // biome-ignore format: The table is easier to read with several entries on a line.
-  const kinds: Record<Exclude<(CatalogChange | Step | BoundExpression)['kind'], 'swapSources'>, 1> = {
+  const kinds: Record<Exclude<(CatalogChange | Step | BoundExpression)['kind'], 'swapSources' | 'advanceRebuild'>, 1> = {
     putSource: 1, putQuery: 1, dropSource: 1, putType: 1, dropType: 1, controlQueries: 1, putView: 1, dropView: 1,
     source: 1, read: 1, filter: 1, project: 1, flatten: 1, rekey: 1, repartition: 1, toStream: 1, toTable: 1,
     aggregate: 1, join: 1, union: 1, deduplicate: 1, rank: 1, materialize: 1, gather: 1,

@@ -43,7 +43,9 @@ async function readBeside(changes: readonly string[]): Promise<string[]> {
       offset: () => ({}),
       isBetweenTransactions: () => true,
     }))
-      summaries.push(`${valueAt(value, 'op')}${key?.id ?? ''} ${String(headers!.at(-1)!.value).replace(/^\w+\./, '')}`)
+      summaries.push(
+        `${valueAt(value as Parameters<typeof valueAt>[0], 'op')}${key?.id ?? ''} ${String(headers!.at(-1)!.value).replace(/^\w+\./, '')}`,
+      )
   return summaries
 }
 
