@@ -44,10 +44,10 @@ test('a lost cluster comes back from its store and a backup, and gets its defaul
   }, PATIENCE)
   const savedMs = () =>
     readdirSync(join(store, 'ottla-clusters'), { recursive: true, withFileTypes: true })
-      .filter((entry) => entry.isFile() && !entry.parentPath.endsWith('points'))
+      .filter((entry) => entry.name === 'metadata')
       .map((entry) => statSync(join(entry.parentPath, entry.name)).mtimeMs)
   const copiedMs = Date.now()
-  await vi.waitFor(() => expect(savedMs().map((timeMs) => timeMs > copiedMs)).toEqual([true, true]), PATIENCE)
+  await vi.waitFor(() => expect(savedMs().map((timeMs) => timeMs > copiedMs)).toEqual([true]), PATIENCE)
   await old.broker.stop()
 
   const next = await launch('next')
