@@ -7,7 +7,11 @@ import { PullQueries } from './pull-queries.ts'
 function setUp(given, target = {}, table = {}, isAllowed = true) {
   const context = {
     ...createStubContext(given),
-    permissions: { require: vi.fn(), isKnownToAllow: (_caller, operation) => isAllowed && operation === 'read' },
+    permissions: {
+      require: vi.fn(),
+      allowsDescribing: async () => true,
+      isKnownToAllow: (_caller, operation) => isAllowed && operation === 'read',
+    },
   }
   const current = {
     app: { state: 'running', partitionsOfStore: () => [0] },
