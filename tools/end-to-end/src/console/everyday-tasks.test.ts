@@ -1,4 +1,5 @@
 // @module-tag browser
+// @module-tag long
 import { readFileSync } from 'node:fs'
 import { type Client, connect } from '@ottla/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
