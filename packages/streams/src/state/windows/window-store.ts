@@ -1,6 +1,7 @@
 import { copyOf } from '../../bytes.ts'
 import type { MaybePromise } from '../../maybe-promise.ts'
 import { Windowed } from '../../windowed.ts'
+import { ProbeCache } from '../probe-cache.ts'
 import { recentWindowRowKey } from '../recent-keys.ts'
 import type { ExpiringRows } from '../rows/expiring-rows.ts'
 import type { CachedChange } from '../rows/row-cache.ts'
@@ -8,7 +9,20 @@ import type { RowKey, RowRange } from '../rows/rows.ts'
 import { SerdeStore, type SerdeStoreParts } from '../serde-store.ts'
 import type { ChangelogRecord, StateStore } from '../state-store.ts'
 import { keyOfWindowRow, LATEST, nextSequence, sequenceOf, windowRowKey, windowStartOf } from '../time-key.ts'
-import { type Probe, ProbeCache, type ProbedEntry } from './probe-cache.ts'
+
+/** All entries of one key in a time range, oldest first. */
+interface Probe<E> {
+  readonly fromMs: number
+  readonly toMs: number
+  readonly entries: readonly ProbedEntry<E>[]
+}
+
+interface ProbedEntry<E> {
+  readonly startMs: number
+  readonly sizeBytes: number
+  /** Returns the deserialized entry. */
+  readonly read: () => E
+}
 
 /** The read methods of a window store. */
 export interface ReadOnlyWindowStore<K, E> {
@@ -58,7 +72,7 @@ export interface WindowStoreParts<K, E> extends SerdeStoreParts<K, E> {
 export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implements WindowStore<K, E> {
   protected override readonly kind = 'window'
   readonly #parts: WindowStoreParts<K, E>
-  readonly #probes = new ProbeCache<E>()
+  readonly #probes = new ProbeCache<Probe<E>>()
 
   constructor(parts: WindowStoreParts<K, E>) {
     super(parts)

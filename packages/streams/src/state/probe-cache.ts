@@ -1,33 +1,19 @@
-import type { RowKey } from '../rows/rows.ts'
-
-/** All entries of one key in a time range, oldest first. */
-export interface Probe<E> {
-  readonly fromMs: number
-  readonly toMs: number
-  readonly entries: readonly ProbedEntry<E>[]
-}
-
-export interface ProbedEntry<E> {
-  readonly startMs: number
-  readonly sizeBytes: number
-  /** Returns the deserialized entry. */
-  readonly read: () => E
-}
+import type { RowKey } from './rows/rows.ts'
 
 const BYTES_MAX = 512 * 1024
 /** The heap that a probe or an entry needs beyond its serialized bytes. */
 const OVERHEAD_BYTES = 200
 
 /** Remembers the recent lookups in one side of a join. Many records of the other side usually look up the same key. */
-export class ProbeCache<E> {
-  readonly #probes = new Map<RowKey, Probe<E>>()
+export class ProbeCache<P extends { readonly entries: readonly { readonly sizeBytes: number }[] }> {
+  readonly #probes = new Map<RowKey, P>()
   #bytes = 0
 
-  get(key: RowKey): Probe<E> | undefined {
+  get(key: RowKey): P | undefined {
     return this.#probes.get(key)
   }
 
-  set(key: RowKey, probe: Probe<E>): void {
+  set(key: RowKey, probe: P): void {
     const bytes = probe.entries.reduce(
       (sum, { sizeBytes }) => sum + sizeBytes + OVERHEAD_BYTES,
       key.length + OVERHEAD_BYTES,
