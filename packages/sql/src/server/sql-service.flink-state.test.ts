@@ -133,3 +133,15 @@ test('a top-N replaces a row that was idle for longer than the time to live, whi
     }
     expect(await readValues(sql, 'result')).toEqual([1, 5])
   }))
+
+test('a join forgets an expired row that the other side has matched before', () =>
+  SimulatedService.run(async (sql) => {
+    await sql.execute(`${FLINK} ${STREAMS} SET 'table.exec.state.ttl'='1 min';
+      CREATE TABLE result AS SELECT a.n FROM a JOIN b ON a.k = b.k;`)
+    await sql.write('b', [{ value: { k: 'x' } }])
+    for (const [index, pauseMs] of [5_000, 120_000].entries()) {
+      await sql.world.sleep(pauseMs)
+      await sql.write('a', [{ value: { k: 'x', n: index + 1 } }])
+    }
+    expect(await readValues(sql, 'result')).toEqual([1])
+  }, SETTINGS))

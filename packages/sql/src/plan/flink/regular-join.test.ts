@@ -53,3 +53,9 @@ test('the group of null finds its match in a LEFT JOIN of two aggregates on anot
     LEFT JOIN (SELECT order_id, MAX(id) AS id FROM payments GROUP BY order_id) b ON a.n = b.order_id`)
   expect(rows).toEqual([{ id: 7 }])
 })
+
+test('a row matches all rows of its key, however many there are', async () => {
+  const sql = await open('CREATE TABLE pairs AS SELECT a.id FROM orders a JOIN orders b ON a.id = b.id;')
+  for (let count = 0; count < 20; count++) await sql.insert('orders', { id: 1 })
+  expect(await sql.read('pairs')).toHaveLength(400)
+})

@@ -30,6 +30,8 @@ export class Expiry {
   #cursor: Uint8Array | null = null
   #nextSweepMs = 0
   #updateCount = 0
+  /** Lets a cache of the store forget what has expired. */
+  onDelete: (() => void) | undefined
 
   constructor(context: ProcessingContext, storeName: string, ttlMs: number) {
     this.#context = context
@@ -63,6 +65,7 @@ export class Expiry {
   #delete(prefix: Uint8Array): void {
     for (const [key] of this.#store.prefixScan(prefix, bytes())) this.#store.put(key, null)
     this.#times.put(prefix, null)
+    this.onDelete?.()
   }
 
   #sweep(): void {
