@@ -20,8 +20,16 @@ interface SweepFlags {
 const BUNDLE = join(import.meta.dirname, '..', '..', 'dist', 'main.bundle.js')
 /**
  * Node flags for the workers. Every core already runs a worker, so parallel garbage collection would only add overhead.
+ * Pauses do not matter in simulated time, and code that one seed leaves unused is needed by a later one.
  */
-const WORKER_FLAGS = ['--single-threaded-gc', '--min-semi-space-size=32', '--max-semi-space-size=32']
+const WORKER_FLAGS = [
+  '--single-threaded-gc',
+  '--no-incremental-marking',
+  '--initial-old-space-size=700',
+  '--no-flush-bytecode',
+  '--min-semi-space-size=32',
+  '--max-semi-space-size=32',
+]
 const PROGRESS_MS = 60_000
 const MS_PER_UNIT: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 }
 
