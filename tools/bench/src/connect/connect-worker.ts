@@ -13,7 +13,7 @@ import {
   ToolError,
 } from '@ottla/rig'
 import { settleDisk } from '../contest.ts'
-import { type CommonOptions, SAFE_PEER } from '../options.ts'
+import { type CommonOptions, inTurn, programOf, SAFE_PEER } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { orderEvent, orderId } from './order-events.ts'
 
@@ -51,16 +51,20 @@ const parsingSettings = {
 }
 const parts = { files: moveLines, start: restartWorker, cluster: growCluster }
 
-/** Benchmarks Ottla's and Kafka's distributed workers in turn, each against a new Ottla broker. */
+/** Benchmarks Ottla's distributed worker and a peer's in turn, each against a new Ottla broker. */
 export async function benchConnect(options: ConnectOptions, onRound: (round: Round) => void): Promise<void> {
-  if (options.bootstrap !== undefined || !['kafka', SAFE_PEER, undefined].includes(options.peer))
-    throw new ToolError(`connect starts its own broker, and its only peers are kafka and ${SAFE_PEER}`)
-  const programs = [ottlaConnect(), ...(options.peer === 'kafka' ? [await kafkaConnect(options.kafkaVersion)] : [])]
-  if (options.peer === SAFE_PEER) programs.push({ ...ottlaConnect(), name: SAFE_PEER })
+  const { bootstrap, peer, kafkaVersion } = options
+  if (bootstrap !== undefined) throw new ToolError('connect starts its own broker and takes no --bootstrap')
+  const own = ottlaConnect()
+  const programs = [own]
+  if (peer === 'kafka') programs.push(await kafkaConnect(kafkaVersion))
+  else if (peer === SAFE_PEER) programs.push({ ...own, name: SAFE_PEER })
+  else if (peer !== undefined)
+    programs.push({ ...own, name: `ottla of ${peer}`, args: own.args.with(0, programOf(peer)) })
   const chosen = Object.entries(parts).filter(([name]) => options.only?.includes(name) ?? true)
   for (let round = 0; round < options.rounds; round += 1) {
     for (const [, part] of chosen)
-      for (const program of programs) await runPart(part, program, { lines: options.lines, onRound })
+      for (const program of inTurn(programs, round)) await runPart(part, program, { lines: options.lines, onRound })
   }
 }
 
