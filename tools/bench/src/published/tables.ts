@@ -231,6 +231,18 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
     args: ['cdc', '--only', 'snapshot', 'streaming', '--rows', '300000'],
     columns: { 'Rows/s': own('rowsPerSecond'), 'CPU µs per row': own('cpuUs'), MB: own('peakMb') },
   },
+  sync: {
+    args: ['cdc', '--sync', '--rows', '5000000', '--rounds', '1', '--peer', '../ottla-0.5.0'],
+    columns: {
+      Seconds: own('seconds'),
+      'Rate ratio': ratio('seconds'),
+      Growth: own('growth'),
+      'Rows read': own('rowsRead'),
+      'Lag ms': own('lagMs'),
+      'Wait ms': own('waitMs'),
+      MB: own('peakMb'),
+    },
+  },
   http: {
     args: ['http', '--seconds', '1'],
     columns: { 'Records/s': own('perSecond'), 'CPU ratio to the client': ratio('perCpuSecond') },
