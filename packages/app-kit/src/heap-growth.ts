@@ -9,11 +9,14 @@ import { getHeapSpaceStatistics, setFlagsFromString } from 'node:v8'
  *   limit. V8 lets such a heap grow by about 20 MB, so that collections take half of the broker's CPU.
  * - If many objects survive, as in a cache, V8 grows the young generation to 128 MB on Node.js 24, and the old generation
  *   to four times its live objects.
+ * - If one batch of records survives a collection, V8 may allocate all later ones in the old generation (pretenuring).
+ *   They and their buffers then wait for a full collection.
  *
  * V8's flag is a percentage of the live heap, which can change fast, so the flags follow every collection.
  */
 export function limitHeapGrowth(garbageMib = 48): void {
   const [limitsYoung, limitsOld] = [!hasUserFlag(YOUNG_FLAGS), !hasUserFlag(OLD_FLAGS)]
+  let mustStopPretenuring = !hasUserFlag(PRETENURING_FLAGS)
   const startMs = performance.now()
   let [currentFactor, currentPercent] = [SEMI_SPACE_FACTOR, 0]
   new PerformanceObserver(() => {
@@ -28,7 +31,13 @@ export function limitHeapGrowth(garbageMib = 48): void {
     if (limitsYoung && factor !== currentFactor) setFlagsFromString(`--semi-space-growth-factor=${factor}`)
     currentFactor = factor
     // V8 rejects all cached code once a flag has changed, so wait until `runScript` has written its cache.
-    if (!limitsOld || performance.now() - startMs < FIRST_AFTER_MS) return
+    const isStarting = performance.now() - startMs < FIRST_AFTER_MS
+    // V8 begins to pretenure when the young generation has its full size, and optimized code keeps that decision.
+    if (mustStopPretenuring && (!isStarting || factor === 1)) {
+      setFlagsFromString('--no-allocation-site-pretenuring')
+      mustStopPretenuring = false
+    }
+    if (!limitsOld || isStarting) return
     const percent = Math.max(PERCENT_MIN, computePercent(garbageMib * 1024 * 1024, oldBytes))
     if (percent !== currentPercent) setFlagsFromString(`--heap-growing-percent=${percent}`)
     currentPercent = percent
@@ -45,6 +54,7 @@ function hasUserFlag(names: RegExp): boolean {
 }
 
 const OLD_FLAGS = /-heap-growing-percent/
+const PRETENURING_FLAGS = /-allocation-site-pretenuring/
 const YOUNG_FLAGS = /-semi-space-/
 /** The limit of Node.js 20. The young generation has two semi-spaces. */
 const SEMI_SPACE_BYTES_MAX = 16 * 1024 * 1024
