@@ -1,33 +1,45 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
 import { compile, freePorts, NODE_IDS, ottlaFile, ottlaNode, workspaceFolder } from '@ottla/rig'
 import { underLoad } from '../cluster/under-load.ts'
 import type { ClusterReport } from '../cluster/workload.ts'
-import { oldBuild, oldStreamsBuild } from './old-build.ts'
+import { oldBuild, oldSqlBuild, oldStreamsBuild } from './old-build.ts'
+import { Pipelines } from './pipelines.ts'
 import { type Build, INSTANCES, Services } from './services.ts'
+import { SyncedTable } from './synced-table.ts'
 
 /**
- * Upgrades nodes, schema registries, Connect workers and Streams instances under load, one process at a time, in the
+ * Upgrades nodes, schema registries, Connect workers, Streams instances and SQL servers under load, one process at a time, in the
  * order of docs/upgrade/README.md. Throws if a check of the services fails, and returns the report on the nodes.
  */
 export async function upgradePlatform(revision: string, say: (line: string) => void): Promise<ClusterReport> {
   const old: Build = { file: await oldBuild(revision, say), root: await oldStreamsBuild(revision, say) }
   const current: Build = { file: ottlaFile(), root: workspaceFolder() }
+  const oldSql = existsSync(join(old.root, 'apps/cli/src/sync')) ? await oldSqlBuild(revision, say) : undefined
   await compile('packages/streams')
   const files = new Map(NODE_IDS.map((id) => [id, old.file]))
   return underLoad(
     { programOf: (node) => ottlaNode(node, () => files.get(node.id)!), replicationFactor: NODE_IDS.length, say },
     async (nodes, workload) => {
       const registryPorts = await freePorts(INSTANCES.length)
-      const services = new Services({ bootstrap: nodes.bootstrap, folder: nodes.node(1).folder, registryPorts, say })
+      const shared = { bootstrap: nodes.bootstrap, folder: nodes.node(1).folder, say }
+      const services = new Services({ ...shared, registryPorts })
+      const pipelines =
+        oldSql === undefined ? undefined : await Pipelines.launch({ ...shared, client: workload.client })
       const step = async (name: string, run: () => Promise<void>) => {
         say(name)
         const sinceMs = performance.now()
         await run()
         await workload.untilWhole()
-        await services.untilProgress()
+        await services.untilProgress(pipelines && SyncedTable.TASK_COUNT)
+        await pipelines?.untilProgress()
         say(`   all clients and services made progress after ${((performance.now() - sinceMs) / 1000).toFixed(1)} s`)
       }
       try {
-        await step(`start the services of ${revision}`, () => services.start(old, workload.client))
+        await step(`start the services of ${revision}`, async () => {
+          await services.start(old, workload.client)
+          await pipelines?.start(old.file, oldSql!, services.workerId)
+        })
         for (const id of NODE_IDS) {
           await step(`upgrade node ${id}`, async () => {
             await nodes.node(id).stop()
@@ -42,9 +54,15 @@ export async function upgradePlatform(revision: string, say: (line: string) => v
           await step(`upgrade Connect worker ${index + 1}`, () => services.upgradeWorker(index, current))
         for (const index of INSTANCES)
           await step(`upgrade Streams instance ${index + 1}`, () => services.upgradeStreams(index, current))
+        if (pipelines !== undefined) {
+          for (const index of INSTANCES)
+            await step(`upgrade SQL server ${index + 1}`, () => pipelines.windows.run(index))
+          await pipelines.finish()
+        }
         await services.finish()
       } finally {
         await services.dispose()
+        await pipelines?.dispose()
       }
     },
   )

@@ -108,9 +108,9 @@ export class Services {
   }
 
   /** Waits until every process has its tasks, and then until newer input has passed through every service. */
-  async untilProgress(): Promise<void> {
+  async untilProgress(otherTaskCount = 0): Promise<void> {
     await this.#firstWorker.untilShared(
-      CONNECT_TASKS,
+      CONNECT_TASKS + otherTaskCount,
       this.#workers.map(({ worker }) => worker),
     )
     await this.#streams!.running()
@@ -147,6 +147,10 @@ export class Services {
     this.#stopLoad()
     const workers = this.#workers.map(({ worker }) => worker.end('SIGKILL'))
     await Promise.all([...workers, this.#streams?.kill(), this.registries.kill()])
+  }
+
+  get workerId(): string {
+    return this.#firstWorker.workerId
   }
 
   get #firstWorker(): ConnectProcess {
