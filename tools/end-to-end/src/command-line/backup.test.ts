@@ -1,4 +1,5 @@
 // @module-tag end-to-end
+// @module-tag long
 import {
   appendFileSync,
   cpSync,
