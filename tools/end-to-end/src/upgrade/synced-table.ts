@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict'
 import type { Client } from '@ottla/client'
-import { startPostgres } from '@ottla/connect-databases/testing'
+import { type DatabaseServer, startPostgres } from '@ottla/connect-databases/testing'
 import { runProgram } from '@ottla/rig'
 import { readCommittedValues } from './committed-values.ts'
-
-type Postgres = Awaited<ReturnType<typeof startPostgres>>
 
 const FIRST_ROWS = 1000
 const DIGEST = `SELECT count(*), md5(string_agg(to_jsonb(i)::text, '' ORDER BY id)) FROM invoices i`
@@ -13,13 +11,13 @@ const DIGEST = `SELECT count(*), md5(string_agg(to_jsonb(i)::text, '' ORDER BY i
 export class SyncedTable {
   static readonly TASK_COUNT = 2
   roundCount = 0
-  readonly #postgres: Postgres
+  readonly #postgres: DatabaseServer
 
   static async launch(): Promise<SyncedTable> {
     return new SyncedTable(await startPostgres())
   }
 
-  private constructor(postgres: Postgres) {
+  private constructor(postgres: DatabaseServer) {
     this.#postgres = postgres
   }
 
@@ -46,7 +44,7 @@ export class SyncedTable {
     assert.equal(code, 0, String(stderr))
   }
 
-  /** No later round touches the rows that a round leaves, so a lost change stays visible. */
+  /** A row changes at most once after its insert, so no later change hides a lost update or delete. */
   async writeRound(): Promise<void> {
     const round = this.roundCount + 1
     await this.#postgres.sql(
