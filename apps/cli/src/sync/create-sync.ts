@@ -56,6 +56,7 @@ export async function createSync(name: string, options: CreateOptions): Promise<
   })
   if (include && plan.tables.length === 0) throw new InputError('--include matches no table that the user can see')
   reportUnused(plan)
+  reportMissingExtensions(name, plan)
   const obstacles = describeObstacles(plan)
   const pair = [
     [names.sink, plan.sink],
@@ -101,6 +102,18 @@ export function reportUnused(plan: Pick<SyncPlan, 'unused'>): void {
   for (const [side, unused] of Object.entries(plan.unused))
     if (unused.length > 0)
       printNotice(`These parameters of the ${side}'s address have no effect: ${printable(unused.join(', '))}.`)
+}
+
+/** This is no obstacle, because text holds the values of most such types, and a hosted target may not offer the extension. */
+function reportMissingExtensions(name: string, { missingExtensions }: SyncPlan): void {
+  for (const [extension, tables] of missingExtensions ?? []) {
+    const lines = [
+      `The target lacks the extension ${extension}, so these tables get another type, or stop: ${tables.join(', ')}.`,
+      `Run this in the target, and once the sync exists, ottla sync repair ${name} TABLE for each of them:`,
+      `  CREATE EXTENSION "${extension.replaceAll('"', '""')}";`,
+    ]
+    printNotice(lines.map(printable).join('\n'))
+  }
 }
 
 /** The sync cannot prevent this: only a superuser can react to DDL, and a full identity has costs for the source. */

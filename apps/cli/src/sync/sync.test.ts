@@ -163,6 +163,48 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     await succeed('delete', 'crm', '--yes')
   })
 
+  test('names an open transaction and missing extensions, and has the right types after the advice', {
+    tags: 'long',
+  }, async () => {
+    const { postgres, urlOf } = site
+    for (const name of ['wiki', 'wiki_copy']) await postgres.sql('postgres', `CREATE DATABASE ${name}`)
+    await postgres.sql(
+      'wiki',
+      `CREATE EXTENSION citext; CREATE EXTENSION ltree; CREATE EXTENSION pg_trgm;
+      CREATE TABLE users (id int PRIMARY KEY, email citext); CREATE TABLE pages (id int PRIMARY KEY, path ltree);
+      INSERT INTO users VALUES (1, 'Ann@example.org'); INSERT INTO pages VALUES (1, 'a.b')`,
+    )
+    const transaction = postgres.sql(
+      'wiki',
+      `DO $$ BEGIN PERFORM txid_current(); WHILE (SELECT count(*) FROM pages) < 2 LOOP PERFORM pg_sleep(0.2); END LOOP; END $$`,
+    )
+    const countOpen = "SELECT count(backend_xid) FROM pg_stat_activity WHERE query LIKE 'DO %'"
+    await eventually(async () => expect(await postgres.sql('wiki', countOpen)).toEqual(['1']))
+    const created = await succeed(
+      'create',
+      'wiki',
+      '--from',
+      urlOf(postgres, 'wiki'),
+      '--to',
+      urlOf(postgres, 'wiki_copy'),
+    )
+    const expectStatus = (pattern: RegExp) =>
+      expect
+        .poll(async () => (await site.sync('status', 'wiki')).out, { interval: 5000, timeout: 120_000 })
+        .toMatch(pattern)
+    await expectStatus(/wiki: waiting.*open transactions/s)
+    await Promise.all([transaction, postgres.sql('wiki', 'INSERT INTO pages VALUES (2)')])
+    await expectStatus(/wiki: running.*"ltree" does not exist in the target. Run CREATE EXTENSION/s)
+
+    const advice = created.match(/CREATE EXTENSION.*/g)!
+    expect(advice).toEqual(['CREATE EXTENSION "citext";', 'CREATE EXTENSION "ltree";'])
+    await postgres.sql('wiki_copy', advice.join(''))
+    for (const table of ['users', 'pages']) await succeed('repair', 'wiki', table)
+    await succeed('verify', 'wiki')
+    expect(await postgres.sql('wiki_copy', "SELECT id FROM users WHERE email = 'ANN@example.org'")).toEqual(['1'])
+    await succeed('delete', 'wiki', '--yes')
+  })
+
   test('names the cause of a wrong password, a closed port or a bad name in one line', async () => {
     const { mariadb, urlOf } = site
     const from = urlOf(mariadb, 'mysql', 'nobody:w0rd')

@@ -21,6 +21,7 @@ import {
   selectTables,
   sourceSettings,
 } from './connector-settings.ts'
+import { findMissingExtensions } from './postgres-extensions.ts'
 import { findRejection, type Obstacle, type ServerKind, type SourceTable } from './server-kind.ts'
 
 export interface SyncRequest {
@@ -42,6 +43,8 @@ export interface SyncPlan {
   readonly obstacles: Readonly<Record<'source' | 'target', readonly Obstacle[]>>
   /** The parameters of the addresses that have no effect. */
   readonly unused: Readonly<Record<'source' | 'target', readonly string[]>>
+  /** The extensions that a PostgreSQL target lacks, each with the tables that use its types. */
+  readonly missingExtensions?: ReadonlyMap<string, readonly string[]>
   readonly source: Properties
   readonly sink: Properties
 }
@@ -66,6 +69,7 @@ export async function planSync({
   }
   const { slot, topicPrefix } = namesOf(name)
   const isIceberg = 'catalog' in to
+  const isPostgresPair = !isIceberg && [from, to].every(({ dialect }) => dialect.name === 'PostgreSQL')
   return withConnection(from, async (connection) => {
     const wanted = { address: from, slot, topicPrefix, kafka, hasIncludeList: Boolean(lists.include) }
     const own = await kind.settingsFor(connection, wanted)
@@ -73,8 +77,7 @@ export async function planSync({
     const source = {
       ...own,
       ...sourceSettings(name, isIceberg),
-      ...(!isIceberg &&
-        [from, to].every(({ dialect }) => dialect.name === 'PostgreSQL') && { 'copy.declared.types': 'true' }),
+      ...(isPostgresPair && { 'copy.declared.types': 'true' }),
       ...listSettings(lists, selectTables(all, own), from),
       ...overrides.source,
     }
@@ -86,6 +89,8 @@ export async function planSync({
     return {
       tables,
       unused,
+      ...(isPostgresPair &&
+        target.obstacles.length === 0 && { missingExtensions: await findMissingExtensions(connection, tables, to) }),
       obstacles: {
         source: [...(await kind.checkSource(connection, tables, wanted)), ...findCollisions(tables, from, isIceberg)],
         target: [...target.obstacles, ...occupied],

@@ -5,7 +5,7 @@ import { sinkRecord, testContext } from '../testing/sink-fixtures.ts'
 import { isChangeEvent } from './change.ts'
 import { CopyCore, type CopyWriter } from './copy-core.ts'
 import { alterationHeader, replacementHeader } from './replacement.ts'
-import { TableMismatchError } from './table-mismatch.ts'
+import { TableBlockedError, TableMismatchError } from './table-mismatch.ts'
 
 /** Creates events from words such as `c:users` or `drop:users:shard2`, whose last part is the source table. */
 const events = (summary: string) =>
@@ -114,4 +114,21 @@ it('commits on both sides of an alteration, and writes no later row until that h
   failsAt = undefined
   await core.write(batch, writer)
   expect(calls).toEqual(['row 0', 'commit 1', 'alter', 'commit 1', 'alter', 'commit 2', 'row 2'])
+})
+
+it('shows a table in the status while it keeps waiting for a lock, although other tables are written', async () => {
+  const waits: (string | null)[] = []
+  const context = { ...testContext(), reportWait: (reason: string | null) => void waits.push(reason) }
+  const [core, { writer }] = [new CopyCore(context), createTarget()]
+  const locked = { ...writer, replace: () => Promise.reject(new TableBlockedError('it is locked', { isBrief: true })) }
+  for (let attempt = 0; attempt < 3; attempt++) {
+    expect(waits).toEqual([])
+    await core.write(events('table:users'), locked)
+    context.time.ms += 10_000
+    core.waiting.retryDue()
+    await core.write(events('c:orders'), locked)
+  }
+  expect(waits).toEqual(['the table of users waits: it is locked'])
+  await core.write(events('table:users'), writer)
+  expect([waits.at(-1), context.gaps]).toEqual([null, []])
 })

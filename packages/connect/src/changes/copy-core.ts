@@ -126,7 +126,7 @@ export class CopyCore {
     }
     await writer.flush()
     this.#settled = new WeakSet()
-    this.waiting.retryDue()
+    this.waiting.retryDue(records)
     this.blocked.throwIfOverdue()
     this.missing.throwIfOverdue()
   }

@@ -3,16 +3,19 @@ import type { SinkRecord } from '../record.ts'
 import { positionOf } from './held-offsets.ts'
 import { stopNoteOf } from './stopped-topics.ts'
 import type { TableBlockedError } from './table-mismatch.ts'
+import { TableWaits } from './table-waits.ts'
 
 const RETRY_MS = 3000
 
 /** The topics whose next record has to change a table that a reader holds on to. Their records stay in Kafka meanwhile. */
 export class WaitingTopics {
+  readonly status: TableWaits
   readonly #context: SinkContext
   readonly #paused = new Map<string, { readonly position: PartitionOffset; readonly isDue: () => boolean }>()
 
   constructor(context: SinkContext) {
     this.#context = context
+    this.status = new TableWaits(context)
   }
 
   covers({ originalTopic }: Pick<SinkRecord, 'originalTopic'>): boolean {
@@ -28,6 +31,9 @@ export class WaitingTopics {
     const { clock } = context.platform
     const retryAtMs = clock.monotonicMs() + RETRY_MS
     this.#paused.set(topic, { position, isDue: isOver ?? (() => clock.monotonicMs() >= retryAtMs) })
+    // A lasting obstacle is a gap, and a change with `isOver` is the sink's own work.
+    if (isBrief && isOver === undefined) this.status.add(topic, `the table of ${topic} waits: ${message}`)
+    else this.status.end(topic)
     if (isBrief) return context.logger.info({ topic, reason: message }, 'a table waits')
     const note = await context.notes?.read(stopNoteOf(topic))
     if (note?.waits_at === offset) return
@@ -49,7 +55,9 @@ export class WaitingTopics {
   }
 
   /** Call it only after a batch, whose later records would otherwise overtake the one that waits. */
-  retryDue(): void {
+  retryDue(batch: readonly SinkRecord[] = []): void {
+    for (const topic of this.status.tables)
+      if (!this.#paused.has(topic) && batch.some(({ originalTopic }) => originalTopic === topic)) this.status.end(topic)
     for (const [topic, { position, isDue }] of this.#paused) {
       if (!isDue()) continue
       this.#paused.delete(topic)
@@ -58,6 +66,9 @@ export class WaitingTopics {
   }
 
   release(partitions: readonly TopicPartition[]): void {
-    for (const { topic } of partitions) this.#paused.delete(topic)
+    for (const { topic } of partitions) {
+      this.#paused.delete(topic)
+      this.status.end(topic)
+    }
   }
 }

@@ -1,9 +1,10 @@
 import { sourceContext } from '@ottla/connect'
 import { expect, it } from 'vitest'
 import { parseRowChange, testCapture } from '../../testing/captured-table.ts'
+import { testContext } from '../../testing/fixtures.ts'
 import { KeyRanges } from '../signals/key-ranges.ts'
 import { valueAt } from '../transforms/change-record.ts'
-import type { CopySource } from './copy-source.ts'
+import { type CopySource, TableBusy } from './copy-source.ts'
 import type { CopyState } from './copy-states.ts'
 import { TableCopies } from './table-copies.ts'
 
@@ -102,4 +103,28 @@ it('ends a read with a repeat of the latest change if its last chunk has no row 
     'u3 3',
     'u3 4.end',
   ])
+})
+
+it.each(['the lock ends', 'the connection fails'])('shows a locked table in the status until %s', async (end) => {
+  const { settings, events, table } = testCapture({ 'copy.exact': true, 'skipped.operations': ['none'] })
+  const waits: (string | null)[] = []
+  const context = testContext({ reportWait: (reason) => void waits.push(reason) })
+  const source: CopySource<string, object> = {
+    open: () => Promise.reject(new TableBusy('it is locked')),
+    findEnd: async () => () => true,
+    readTime: async () => 0,
+    readTypes: async () => new Map(),
+  }
+  const log = { read: async () => [], offset: () => ({}), isBetweenTransactions: () => true }
+  const copies = new TableCopies<string, object>(settings, context, events)
+  copies.request(table.definition, 'it is new')
+  for (let attempt = 0; attempt < 3; attempt++) {
+    expect(waits).toEqual([])
+    await copies.poll(source, log)
+    context.time.ms += 10_000
+  }
+  const open = async () => ({ table, origin: { source: {} }, mark: undefined, rowsEstimate: 0 })
+  if (end === 'the lock ends') await copies.poll({ ...source, open }, log)
+  else copies.rewind()
+  expect(waits).toEqual([`the read of ${table.name} waits: it is locked`, null])
 })

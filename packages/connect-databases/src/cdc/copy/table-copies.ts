@@ -6,6 +6,7 @@ import {
   type SourcePosition,
   type SourceRecord,
 } from '@ottla/connect'
+import { TableWaits } from '@ottla/connect/internal/changes'
 import { isTransient } from '../../sql/sql-error.ts'
 import type { CaptureSettings } from '../events/capture-settings.ts'
 import type { ChangeEvent, ChangeEvents } from '../events/change-events.ts'
@@ -44,6 +45,7 @@ export class TableCopies<Cell, Mark> {
   readonly #context: SourceContext
   readonly #events: ChangeEvents
   readonly #time: LogTime
+  readonly #waits: TableWaits
   readonly #retryAtMs = new WeakMap<CopyState<Mark>, number>()
   /** The schemas of each table's last read. */
   readonly #columns = new WeakMap<CopyState<Mark>, string>()
@@ -62,6 +64,7 @@ export class TableCopies<Cell, Mark> {
   constructor(settings: CaptureSettings, context: SourceContext, events: ChangeEvents) {
     this.states = new CopyStates(context, events.partition)
     this.#time = new LogTime(context, events.partition)
+    this.#waits = new TableWaits(context)
     this.#settings = settings
     this.#context = context
     this.#events = events
@@ -124,6 +127,7 @@ export class TableCopies<Cell, Mark> {
     if (!(error instanceof ConnectError) || isTransient(error) || this.#context.signal.aborted) throw error
     const nowMs = this.#context.platform.clock.now()
     const table = nameOfTable(id)
+    this.#waits.end(table)
     this.#context.reportGap?.({
       code: 'TABLE_STOPPED',
       subject: table,
@@ -154,6 +158,7 @@ export class TableCopies<Cell, Mark> {
   /** Goes back to what Kafka is known to have, at the start and after the connection has failed. */
   rewind(): void {
     this.#time.abandon()
+    this.#waits.endAll()
     this.#runs.clear()
     for (const { state } of this.#alterations.splice(0)) this.request(state.id, 'its migration was interrupted')
     for (const state of this.states.list().filter((one) => one.state === 'reading')) {
@@ -252,11 +257,15 @@ export class TableCopies<Cell, Mark> {
     const run = due ? undefined : [...this.#runs.values()].find((one) => this.#isReady(one.state))
     const state = due ?? run?.state
     if (state === undefined) return []
+    const table = nameOfTable(state.id)
     try {
-      return await (run === undefined ? this.#begin(source, state, offset) : this.#advance(source, run, offset))
+      const events = await (run === undefined ? this.#begin(source, state, offset) : this.#advance(source, run, offset))
+      this.#waits.end(table)
+      return events
     } catch (error) {
       if (error instanceof TableChanged) this.request(state.id, error.message)
       else if (error instanceof TableBusy) {
+        this.#waits.add(table, `the read of ${table} waits: ${error.message}`)
         if (state.state === 'waiting') this.states.update(state.id, { reason: error.message })
         this.#retryAtMs.set(state, this.#context.platform.clock.now() + BUSY_RETRY_MS)
       } else this.stop(state.id, error, { mayRecover: run === undefined })

@@ -11,6 +11,7 @@ export const LOG_END = 'CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_ls
 /** The row is read as JSON, because its columns depend on the server's version. */
 const SLOT = 'SELECT to_jsonb(s), pg_is_in_recovery() FROM pg_replication_slots s WHERE slot_name = $1'
 const LOOK_EVERY_MS = 100
+const SLOW_CREATION_MS = 15_000
 const FAILOVER_VERSION = 17
 
 interface SlotRow {
@@ -77,9 +78,18 @@ export class ReplicationSlot {
   async create(use: (lsn: bigint, snapshot: string) => Promise<void>): Promise<void> {
     const options = (await this.#usesFailover()) ? `(SNAPSHOT 'export', FAILOVER true)` : 'EXPORT_SNAPSHOT'
     await withReplication(this.#session, async (replication) => {
-      const [row] = await replication.rows(
-        `CREATE_REPLICATION_SLOT ${doubleQuoted(this.#name)} LOGICAL pgoutput ${options}`,
+      const { context } = this.#session
+      const timer = context.platform.clock.setTimer(SLOW_CREATION_MS, () =>
+        context.reportWait?.(
+          `PostgreSQL creates the slot ${this.#name} only when the server's open transactions have ended; pg_stat_activity lists them`,
+        ),
       )
+      const [row] = await replication
+        .rows(`CREATE_REPLICATION_SLOT ${doubleQuoted(this.#name)} LOGICAL pgoutput ${options}`)
+        .finally(() => {
+          timer.cancel()
+          context.reportWait?.(null)
+        })
       await use(parseLsn(row![1]!), row![2]!)
     })
   }

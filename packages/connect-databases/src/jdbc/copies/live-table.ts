@@ -305,13 +305,17 @@ export class LiveTable {
     } catch (error) {
       if (!(error instanceof SqlError)) throw error
       const { code = '', message } = error
+      if (LOCKED.test(code))
+        throw new TableBlockedError(`another session in the target is using it: ${message}`, { isBrief: true })
+      if (code === '42704' && message.startsWith('type '))
+        throw error.reword(`${message} in the target. Run CREATE EXTENSION there for the extension that has this type`)
       const isInUse =
         IN_USE.test(code) ||
         (code === '0A000' && /depends on|references/.test(message)) ||
         /error in (index|view|trigger)/.test(message)
       // PostgreSQL's hint would have the user drop the table.
       const reason = message.replace(/ Use (DROP|TRUNCATE) \.\.\. CASCADE[^)]*/, '')
-      throw isInUse || LOCKED.test(code) ? new TableBlockedError(reason, { isBrief: !isInUse }) : error
+      throw isInUse ? new TableBlockedError(reason, { isBrief: false }) : error
     }
   }
 

@@ -108,6 +108,7 @@ export class JdbcSinkTask implements SinkTask {
       // Retry at once if the connection and the cached `RowPlan`s were created before this `put`. The server may have
       // closed the idle connection, or the table may have changed.
       if (!wasFresh) return this.put(records)
+      this.#core.waiting.status.endAll()
       throw this.#retryOrFail(error)
     }
     this.#retries = 0
