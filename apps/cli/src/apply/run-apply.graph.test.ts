@@ -80,6 +80,23 @@ test('a new field reaches the streams that take their columns from its schema, i
   expect((await apply(file('id', 'coupon'))).err).toContain('It keeps TOTAL, which its schema no longer has')
 })
 
+test('a wider type reaches the streams after its schema, and the plan names one that cannot take it', async () => {
+  const file = (type: string) => ({
+    defaults: 'safe-v1',
+    topics: { wide: {} },
+    schemas: { 'wide-value': avro('Order', [{ name: 'n', type }]) },
+    sql: [
+      "CREATE STREAM wide WITH (KAFKA_TOPIC='wide', VALUE_FORMAT='AVRO');",
+      'CREATE STREAM wide_copy AS SELECT * FROM wide;',
+      "CREATE STREAM wide_part AS SELECT * FROM wide WHERE SUBSTRING('abc', n) = 'c';",
+    ],
+  })
+  await apply(file('int'))
+  const { out, err } = await apply(file('long'))
+  expect(out).toContain('~ sql WIDE_COPY\n    columns: `N` INTEGER -> `N` BIGINT')
+  expect(err).toMatch(/WIDE_PART keeps its columns.*SUBSTRING/)
+})
+
 test("a stream waits for a connector's topic and schema, which a renamed connector keeps", async () => {
   writeFileSync(join(folder, 'lines'), 'first\n')
   const config = {

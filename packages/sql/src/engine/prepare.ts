@@ -30,6 +30,7 @@ import { Properties, SINK_PROPERTIES, SOURCE_PROPERTIES } from '../plan/properti
 import { type PushPlan, planPushQuery } from '../plan/push-query.ts'
 import { checkQueryReplacement, checkSourceReplacement, continuePlan } from '../plan/replace.ts'
 import { findJoinedFields } from '../plan/replace-join.ts'
+import { warnOfEarlierTypes } from '../plan/replace-types.ts'
 import { defineSource, type PartDefinition, readDeclaredFormat, readTopic } from '../plan/source-definition.ts'
 import { keepPositions } from '../plan/stored-rows.ts'
 import type { FlinkQuery } from '../syntax/flink/tree.ts'
@@ -372,7 +373,10 @@ async function prepareSource(
   cluster: Cluster,
 ): Promise<Prepared> {
   const { source, old, parts, properties, warnings } = await inferSource(statement, text, context, cluster)
-  if (old !== undefined) checkSourceReplacement(old, source, statement.position)
+  if (old !== undefined) {
+    checkSourceReplacement(old, source, context.catalog, statement.position)
+    for (const warning of warnOfEarlierTypes(old, source, context.catalog)) warnings.push(warning)
+  }
   const listed = (['key', 'value'] as const).filter((part) => parts[part].inferred.length === 0)
   const effects = [
     ...planSchemas(source, listed, old !== undefined),
@@ -429,7 +433,10 @@ async function prepareCreateAs(
       },
     )
   }
-  if (oldSource !== undefined) checkSourceReplacement(oldSource, plan.target, position)
+  if (oldSource !== undefined) {
+    checkSourceReplacement(oldSource, plan.target, context.catalog, position)
+    for (const warning of warnOfEarlierTypes(oldSource, plan.target, context.catalog)) warnings.push(warning)
+  }
   if (oldQuery !== undefined) checkQueryReplacement(oldQuery, planned.query, position)
   await checkSourceTopics(planned, cluster)
   const inherited = await requireTopic(planned.leftmost, cluster)

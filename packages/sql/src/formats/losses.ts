@@ -8,7 +8,7 @@ export const SET_EXACT_TYPES = 'Create the source with EXACT_TYPES=true, or decl
 
 export const ADD_COLUMN =
   'For a new field, run ottla apply, or repeat the statements of the source and the query with CREATE OR REPLACE. ' +
-  'A field inside a STRUCT needs a new source and query, and so does another Protobuf message, with VALUE_SCHEMA_FULL_NAME'
+  'If that is rejected, the field needs a new source and query, and so does another Protobuf message, with VALUE_SCHEMA_FULL_NAME'
 
 /** Reports a loss in one column or field. */
 export type Report = (code: LossCode, problem: string) => void

@@ -1,9 +1,11 @@
+import type { Catalog } from '../catalog/catalog.ts'
 import { isFlinkPlan, isTableStep, listSteps, type QueryPlan, type Step, type StepOf } from '../catalog/query-plan.ts'
 import { formatColumns, type Source } from '../catalog/source.ts'
 import { skipRowSteps } from '../catalog/volatility.ts'
 import { type Position, SqlError } from '../errors.ts'
 import { formatName } from '../syntax/format-expression.ts'
 import { findJoinProblem } from './replace-join.ts'
+import { findTypeDependent, widenColumns } from './replace-types.ts'
 
 const OTHER_CHANGES = 'ALTER QUERY changes settings. For other changes,'
 
@@ -26,11 +28,14 @@ export function describeSwap({ type, name }: Pick<Source, 'type' | 'name'>): str
 }
 
 /** Checks that a source can replace another without changing the meaning of the records in their topic. */
-export function checkSourceReplacement(old: Source, next: Source, position: Position): void {
+export function checkSourceReplacement(old: Source, next: Source, catalog: Catalog, position: Position): void {
+  const readers = catalog.readersOf(old.name).map(({ id }) => id)
+  const moveReaders =
+    readers.length > 0 ? ` Before the DROP, build the queries that read it again too: ${readers.join(', ')}.` : ''
   const reject = (problem: string) =>
     new SqlError('invalid-replace', `${formatName(old.name)} cannot be replaced, because ${problem}`, {
       position,
-      hint: `${OTHER_CHANGES} ${describeSwap(old)}`,
+      hint: `${OTHER_CHANGES} ${describeSwap(old)}${moveReaders}`,
     })
   const describeFormat = ({ name, delimiter, nullableRepresentation, isWrapped }: Source['keyFormat']) => [
     name,
@@ -50,13 +55,16 @@ export function checkSourceReplacement(old: Source, next: Source, position: Posi
     if (JSON.stringify(value) !== JSON.stringify(after[trait as keyof typeof after]))
       throw reject(`its ${trait} would change.`)
   }
+  const widened = formatColumns(widenColumns(old, next))
   const added = next.columns.slice(old.columns.length)
   if (
-    formatColumns(next.columns.slice(0, old.columns.length)) !== formatColumns(old.columns) ||
+    formatColumns(next.columns.slice(0, old.columns.length)) !== widened ||
     added.some(({ role }) => role === 'key')
   ) {
     throw reject(`only value columns may be added, at the end. It has ${formatColumns(old.columns)}.`)
   }
+  const dependent = widened === formatColumns(old.columns) ? undefined : findTypeDependent(old.name, catalog)
+  if (dependent !== undefined) throw reject(`the query ${dependent.id} depends on its present types.`)
 }
 
 /** Checks that a query can continue with the offsets and stores of another. Only filters and projections may differ. */

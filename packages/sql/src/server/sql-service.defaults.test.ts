@@ -144,7 +144,7 @@ test.each(['AVRO', 'PROTOBUF', 'JSON'] as const)('SELECT * waits at a new %s fie
   }, SAFE),
 )
 
-test('SELECT * stops at a new field inside a struct, even with a topic for dead letters', () =>
+test('SELECT * waits at a new field inside a struct until it is replaced, even with a topic for dead letters', () =>
   SimulatedService.run(async (sql) => {
     const schemaOf = (...names: string[]) => JSON.stringify(record('Event', [{ name: 'body', type: avroOf(names) }]))
     await send(sql, 'AVRO', schemaOf('id'), { body: { id: 1 } })
@@ -157,4 +157,9 @@ test('SELECT * stops at a new field inside a struct, even with a topic for dead 
     expect((await sql.describeLastQuery()).queryErrors[0]?.errorMessage).toMatch(/FIELD_DROPPED.*BODY\.tip/)
     await sql.execute("CREATE STREAM dead (v BYTES) WITH (KAFKA_TOPIC='dead', VALUE_FORMAT='KAFKA');")
     expect(await read(sql, 'SELECT v FROM dead;')).toEqual([])
+    await sql.execute(`CREATE OR REPLACE STREAM o WITH (KAFKA_TOPIC='s', VALUE_FORMAT='AVRO');
+      CREATE OR REPLACE STREAM r AS SELECT * FROM o;`)
+    await sql.world.sleep(30_000)
+    expect(await read(sql, 'SELECT body->id FROM r;')).toEqual(['1', '2'])
+    expect(await read(sql, 'SELECT body->tip FROM r WHERE body->id = 2;')).toEqual(['5'])
   }, SAFE))

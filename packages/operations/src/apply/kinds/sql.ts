@@ -251,7 +251,7 @@ function compareStatement(statement: Statement, changed: ReadonlySet<string>, fi
       `sql ${name} keeps its columns, unlike on an empty cluster: ${preview.rebuild.loss}; REBUILD PARTIAL TABLE accepts that`,
     )
   else if (preview?.problem === undefined) return columns
-  else if (columns.length > 0)
+  else if (columns.length > 0 || sources.some((source) => changed.has(source)))
     findings.warn(at, `sql ${name} keeps its columns, unlike on an empty cluster: ${describeError(preview.problem)}`)
   return []
 }

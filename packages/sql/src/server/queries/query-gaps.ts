@@ -8,6 +8,7 @@ import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
 import { listSteps, type QueryPlan } from '../../catalog/query-plan.ts'
 import { isRebuildable } from '../../plan/replace.ts'
 import { formatName } from '../../syntax/format-expression.ts'
+import { type SqlType, structType } from '../../types/sql-type.ts'
 import type { CommandStore } from '../commands/command-state.ts'
 import { type GapEvent, toGapCommand } from '../commands/gap-commands.ts'
 
@@ -50,9 +51,20 @@ export function hasGainedColumn(plan: QueryPlan, { code, subject }: Pick<Gap, 'c
   return listSteps(plan.step).some((step) => {
     if (step.kind !== 'source' || !step.copiesAll || !subject.startsWith(`${step.source.name}.`)) return false
     const field = subject.slice(step.source.name.length + 1)
-    const isNamed = (name: string) => name === field || name === field.toUpperCase()
-    return step.source.columns.some(({ name, role }) => role === 'value' && isNamed(name))
+    return hasField(structType(step.source.columns.filter(({ role }) => role === 'value')), field)
   })
+}
+
+/** The path has the names of the enclosing structs, and then the field's name as the schema spells it. */
+function hasField(type: SqlType, path: string): boolean {
+  if (type.kind === 'ARRAY') return hasField(type.element, path)
+  if (type.kind === 'MAP') return hasField(type.value, path)
+  if (type.kind !== 'STRUCT') return false
+  return type.fields.some(({ name, type: inner }) =>
+    path.startsWith(`${name}.`)
+      ? hasField(inner, path.slice(name.length + 1))
+      : name === path || name === path.toUpperCase(),
+  )
 }
 
 interface QueryGapsParts {
