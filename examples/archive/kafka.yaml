@@ -7,7 +7,7 @@ schemas:
 sql:
   - |
     SET 'errors.dead.letter.queue.topic.name'='events-dead';
-    CREATE STREAM events WITH (KAFKA_TOPIC='events', VALUE_FORMAT='AVRO');
+    CREATE STREAM events (event_key BYTES KEY) WITH (KAFKA_TOPIC='events', VALUE_FORMAT='AVRO');
     CREATE STREAM purchases WITH (KAFKA_TOPIC='purchases') AS
       SELECT * FROM events WHERE kind = 'purchase';
 connectors:
@@ -15,7 +15,7 @@ connectors:
     config:
       connector.class: IcebergSink
       topics: purchases
-      key.converter: org.apache.kafka.connect.storage.StringConverter
+      key.converter: org.apache.kafka.connect.converters.ByteArrayConverter
       value.converter: io.confluent.connect.avro.AvroConverter
       value.converter.schema.registry.url: ${OTTLA_REGISTRY}
       iceberg.catalog.warehouse: s3://lake/tables

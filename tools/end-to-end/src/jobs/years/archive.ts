@@ -51,12 +51,9 @@ async function start(site: Site, { ageMs = 0 } = {}) {
     id += 1
     const [cents, coupon, happened] = [id * 137, id % 3 === 0 ? null : `春-${id}`, Date.now() - feed.ageMs]
     const amount = Buffer.from(cents.toString(16).padStart(8, '0'), 'hex')
-    const row: Row = [String(id), [kind, (cents / 100).toFixed(2), coupon, happened, channel].join()]
-    feed.send(
-      `visitor-${id}`,
-      encode({ id, kind, amount, coupon, happened, channel }),
-      kind === 'purchase' ? row : undefined,
-    )
+    const key = `visitor-${id}`
+    const row: Row = [String(id), [key, kind, (cents / 100).toFixed(2), coupon, happened, channel].join()]
+    feed.send(key, encode({ id, kind, amount, coupon, happened, channel }), kind === 'purchase' ? row : undefined)
   }
   return {
     feed,
@@ -98,10 +95,11 @@ async function loadEncoder(site: Site): Promise<(event: object) => Uint8Array> {
   return (event) => Buffer.concat([header, type.toBuffer(event)])
 }
 
-function toRow({ ID, KIND, AMOUNT, COUPON, HAPPENED, CHANNEL }: TableRow): Row {
+function toRow({ ID, KIND, AMOUNT, COUPON, HAPPENED, CHANNEL, _kafka }: TableRow): Row {
+  const key = Buffer.from((_kafka as { key: string | null }).key ?? '', 'hex').toString()
   const happened = Date.parse(`${String(HAPPENED).slice(0, 23)}Z`)
   // An event from before the new field may have null or the field's default.
-  return [String(ID), [KIND, AMOUNT, COUPON, happened, CHANNEL === 'web' ? null : CHANNEL].join()]
+  return [String(ID), [key, KIND, AMOUNT, COUPON, happened, CHANNEL === 'web' ? null : CHANNEL].join()]
 }
 
 type ArchiveEvent = JobEvent<Awaited<ReturnType<typeof start>>>
