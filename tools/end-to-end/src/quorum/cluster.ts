@@ -100,7 +100,8 @@ export class Cluster {
 async function checkKnown(broker: BrokerProcess, names: readonly string[]): Promise<void> {
   const deadlineMs = performance.now() + KNOWN_WITHIN_MS
   for (;;) {
-    const topics = await withClient(broker.bootstrap, (client) => client.admin.topics.list())
+    // A broker that was frozen and fenced may close its ports until its metadata is current again.
+    const topics = await withClient(broker.bootstrap, (client) => client.admin.topics.list(), KNOWN_WITHIN_MS)
     const known = new Set(topics.map(({ name }) => name))
     const missing = names.filter((name) => !known.has(name))
     if (missing.length === 0) return
