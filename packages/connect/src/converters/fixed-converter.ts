@@ -41,7 +41,8 @@ export class FixedConverter extends DataAndHeaderConverter {
     if (value === null || value === undefined) return null
     const bytes = write(value, schema)
     if (bytes !== undefined) return bytes
-    throw new DataError(`the converter accepts only data of the type ${type}, not ${described(value)}`)
+    const found = schema === null || schema.type === type ? described(value) : schema.type
+    throw new DataError(`the converter accepts only data of the type ${type}, not ${found}`)
   }
 
   toConnectData(_topic: string, bytes: Uint8Array | null): SchemaAndValue {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { type ConverterLine, checkConverter } from '../testing/index.ts'
+import { FixedConverter, forms } from './fixed-converter.ts'
 
 const json = 'org.apache.kafka.connect.json.JsonConverter'
 const text = 'org.apache.kafka.connect.storage.StringConverter'
@@ -254,4 +255,10 @@ describe('unusual data is handled as in Java', () => {
     const whole = { id: '1', class: className, config, as: 'value', hex, ...(bytes !== undefined && { text: bytes }) }
     expect(checkConverter({ ...whole, ...line } as ConverterLine)).toBeUndefined()
   })
+})
+
+it("names the schema's type if a number converter rejects it", () => {
+  expect(() => new FixedConverter(forms.int64).fromConnectData('users', { type: 'int32' }, 1)).toThrow(
+    'int64, not int32',
+  )
 })
