@@ -29,7 +29,7 @@ export interface AvroTextOptions {
   readonly hasMetadata: boolean
   /** Whether strings that were read from enums are written back as enums. */
   readonly keepsEnums: boolean
-  /** Whether `fixed`, and the logical types that Connect does not have, are written back as they were read. */
+  /** Whether `fixed`, the aliases of fields, and the logical types that Connect does not have, are written back as they were read. */
   readonly keepsTypes?: boolean
   /** Maps record and field names to their Avro names. */
   readonly rename?: Rename
@@ -135,17 +135,28 @@ class AvroWriter {
     const doc = parameters[RECORD_DOC]
     const parts = ['"type":"record"', `"name":${quoteJsonUtf8(short)}`, `"namespace":${quoteJsonUtf8(namespace)}`]
     if (doc !== undefined) parts.push(`"doc":${quoteJsonUtf8(doc)}`)
-    const texts = fields.map((field) => this.#field(field.name, field.schema, parameters[FIELD_DOC + field.name]))
+    const texts = fields.map((field) =>
+      this.#field(field.name, field.schema, parameters[FIELD_DOC + field.name], this.#listAliases(field, fields)),
+    )
     parts.push(`"fields":[${texts.join(',')}]`)
     return this.#once(name, this.#object(schema, ...parts))
   }
 
-  #field(name: string, schema: ConnectSchema | null, doc?: string): string {
+  /** Leaves out a name that a field has taken since, because a reader would then match both fields with it. */
+  #listAliases({ schema }: Field, fields: readonly Field[]): string[] {
+    const aliases = (this.#options.keepsTypes && detailsOf(schema)?.aliases) || []
+    return aliases
+      .map((alias) => this.#rename(alias))
+      .filter((alias) => !fields.some(({ name }) => this.#rename(name) === alias))
+  }
+
+  #field(name: string, schema: ConnectSchema | null, doc?: string, aliases: readonly string[] = []): string {
     const parts = [`"name":${quoteJsonUtf8(this.#rename(name))}`, `"type":${this.type(schema)}`]
     if (doc !== undefined) parts.push(`"doc":${quoteJsonUtf8(doc)}`)
     if (schema !== null && (schema.default ?? null) !== null) {
       parts.push(`"default":${avroDefault(schema.default, schema)}`)
     } else if (schema?.optional) parts.push('"default":null')
+    if (aliases.length > 0) parts.push(`"aliases":[${aliases.map((alias) => quoteJsonUtf8(alias)).join(',')}]`)
     return `{${parts.join(',')}}`
   }
 

@@ -1,3 +1,4 @@
+export { withDetails } from '@ottla/connect-data/internal'
 export { type Alteration, type Change, decodeAlteration, decodeChange, kindOfCaptured, kindOfEvent } from './change.ts'
 export { CopyCore, type CopyWriter, type WriteFailure } from './copy-core.ts'
 export { missingRowTimeout } from './missing-rows.ts'

@@ -265,3 +265,19 @@ it('JsonConverter keeps the digits of schemaless numbers with exact.values', () 
   const json = '{"hash":18446744073709551615,"rate":0.12345678901234567890123}'
   expect(String(converter.fromConnectData('t', null, converter.toConnectData('t', Buffer.from(json)).value))).toBe(json)
 })
+
+it.each([
+  [EXACT, ['amount']],
+  [{}, undefined],
+])(
+  'with %j, writes an Avro field with the aliases %j, and never with the name of another field',
+  async (settings, aliases) => {
+    const fields = [
+      { name: 'cents', type: 'int', aliases: ['amount', 'fee'] },
+      { name: 'fee', type: 'int' },
+    ]
+    const { copy, copiedSchema } = await open('AVRO', { type: 'record', name: 'Payment', fields }, settings)
+    expect(await copy('0204')).toBe('0204')
+    expect(JSON.parse(await copiedSchema()).fields[0].aliases).toEqual(aliases)
+  },
+)

@@ -11,6 +11,7 @@ import {
   type SourceRecord,
   sourceRecord,
 } from '@ottla/connect'
+import { detailsOf } from '@ottla/connect/formats'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { parseJdbcUrl } from '../../jdbc/jdbc-url.ts'
 import { mysql } from '../../mysql/mysql-dialect.ts'
@@ -435,6 +436,10 @@ describe.skipIf(isMissing('PostgreSQL'))('PostgreSQL', () => {
       { headers: [{ key: '__ottla.renamed.remark', value: 'note' }] },
       { headers: [] },
     ])
+    const rows = run
+      .changes()
+      .map(({ valueSchema }) => valueSchema!.fields!.find(({ name }) => name === 'after')!.schema)
+    expect(rows.slice(2).map(({ fields }) => detailsOf(fields!.at(-1)!.schema)?.aliases)).toEqual([['note'], undefined])
   })
 
   it('sets a replica identity only if it differs, and rejects two rules for one table', async () => {

@@ -104,14 +104,13 @@ export class CapturedTable<Cell = string> {
     this.key = definition.keyReader ?? this.#createKey(keyField)
     const isIncluded = nameFilter(settings['column.include.list'], settings['column.exclude.list'])
     const fields = definition.columns.flatMap((column, index) =>
-      column.type !== undefined && isIncluded(`${this.name}.${column.name}`) ? [this.#valueField(column, index)] : [],
+      column.type !== undefined && isIncluded(`${this.name}.${column.name}`)
+        ? [{ ...this.#valueField(column, index), formerName: this.#findFormerName(column) }]
+        : [],
     )
-    this.headers = fields.flatMap(({ name, index }) => {
-      const { formerName } = definition.columns[index]!
-      // An exact copy replaces the table instead.
-      if (formerName === undefined || settings['copy.exact']) return []
-      return renameHeader(name, adjustFieldName(formerName, settings['field.name.adjustment.mode']))
-    })
+    this.headers = fields.flatMap(({ name, formerName }) =>
+      formerName === undefined ? [] : renameHeader(name, formerName),
+    )
     this.valueIndexes = fields.map(({ index }) => index)
     this.#row = new StructReader(fields, { name: this.#schemaName('Value'), optional: true }, this.#onBadValue)
   }
@@ -145,6 +144,13 @@ export class CapturedTable<Cell = string> {
     // A row can be longer, because MariaDB logs hidden columns after the others.
     assert(row.length >= this.definition.columns.length, 'a row has fewer cells than its table has columns')
     return this.#row.read(row, omitted)
+  }
+
+  #findFormerName({ formerName }: CapturedColumn<Cell>): string | undefined {
+    const { settings } = this.#capture
+    // An exact copy replaces the table instead.
+    if (formerName === undefined || settings['copy.exact']) return undefined
+    return adjustFieldName(formerName, settings['field.name.adjustment.mode'])
   }
 
   #schemaName(suffix: string): string {

@@ -1,4 +1,5 @@
 import { type ConnectSchema, type ConnectValue, DataError, type SchemaOptions } from '@ottla/connect'
+import { withDetails } from '@ottla/connect/internal/changes'
 import type { RowValue } from '../../sql/row-struct.ts'
 
 /** The cells of a table row. Null is SQL's NULL, and undefined is a value that the log omits. */
@@ -6,6 +7,7 @@ export type Row<Cell = string> = readonly (Cell | null | undefined)[]
 
 export interface StructField<Cell> {
   readonly name: string
+  readonly formerName?: string | undefined
   /** The position of the field's cell in a row. */
   readonly index: number
   readonly schema: ConnectSchema
@@ -37,10 +39,10 @@ export class StructReader<Cell> {
     const twice = fields.find(({ name }, index) => fields.findIndex((one) => one.name === name) !== index)
     if (twice !== undefined)
       throw new DataError(`two fields of ${options.name} have the name ${twice.name}; exclude one of the columns`)
-    this.#fields = fields.map((field) => ({ finish: undefined, ...field }))
+    this.#fields = fields.map((field) => ({ finish: undefined, formerName: undefined, ...field }))
     this.#onBadValue = onBadValue
     this.#template = Object.fromEntries(fields.map(({ name }) => [name, null]))
-    this.schema = { type: 'struct', ...options, fields: fields.map(({ name, schema }) => ({ name, schema })) }
+    this.schema = { type: 'struct', ...options, fields: fields.map(toSchemaField) }
   }
 
   read(row: Row<Cell>, omitted: 'unknown' | 'unavailable'): RowValue {
@@ -72,10 +74,17 @@ export class StructReader<Cell> {
   #makeOptional(position: number): void {
     const fields = this.schema.fields!.map((field, index) => {
       const { default: _, ...schema } = field.schema
-      return index === position ? { ...field, schema: { ...schema, optional: true } } : field
+      return index === position
+        ? toSchemaField({ ...this.#fields[index]!, schema: { ...schema, optional: true } })
+        : field
     })
     this.schema = { ...this.schema, fields }
   }
+}
+
+/** The alias lets a reader of Avro find a renamed column in both the earlier and the later records. */
+function toSchemaField<Cell>({ name, schema, formerName }: StructField<Cell>) {
+  return { name, schema: formerName === undefined ? schema : withDetails({ ...schema }, { aliases: [formerName] }) }
 }
 
 function failOnValue(field: string, error: DataError): never {

@@ -1,0 +1,1 @@
+export { withDetails } from './values/details.ts'
