@@ -83,6 +83,16 @@ test.each([
   }, SAFE),
 )
 
+test('a table that has stopped at a null group gets that group by the advised statement', () =>
+  SimulatedService.run(async (sql) => {
+    await sql.execute('CREATE TABLE r AS SELECT n, COUNT(*) c FROM s GROUP BY n;')
+    await sql.write('s', rows(null, null))
+    expect((await sql.describeLastQuery()).queryErrors[0].errorMessage).toContain('with REBUILD TABLE ... AS SELECT')
+    await sql.execute('REBUILD TABLE r AS SELECT COALESCE(n, 0) n, COUNT(*) c FROM s GROUP BY COALESCE(n, 0);')
+    await sql.world.sleep(60_000)
+    expect((await sql.query('SELECT c FROM r WHERE n = 0;'))[0]).toBe('2')
+  }, SAFE))
+
 test('a headless server takes the defaults only from its file', () =>
   SimulatedService.run(async (sql) => {
     const statements = `SET 'defaults'='safe-v1';

@@ -5,6 +5,7 @@ import type { WorkStatus } from '@ottla/platform/internal/work-status'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import { FAIL_ON_ROW_SETTING, isShadow, type PersistentQuery } from '../../catalog/command.ts'
+import { isRebuildable } from '../../plan/replace.ts'
 import { failAtRows, isFailedRow } from '../../run/failed-row.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
@@ -358,7 +359,13 @@ function describeStop(queryId: string, { id, code, message, lastMs }: GapListing
 function withRemedy(error: unknown, query: PersistentQuery): unknown {
   const queryId = query.id
   if (isFailedRow(error)) {
-    const remedy = `Handle such rows with CREATE OR REPLACE. To skip them or write nulls instead, run: ALTER QUERY ${queryId} SET '${FAIL_ON_ROW_SETTING}'='false';`
+    // A replacement cannot change a grouping or an aggregate, and keeps the rows that are already repartitioned.
+    const change = isShadow(query)
+      ? `TERMINATE ${queryId} and another rebuild`
+      : isRebuildable(query.plan)
+        ? 'REBUILD TABLE ... AS SELECT'
+        : 'CREATE OR REPLACE'
+    const remedy = `Handle such rows with ${change}. To skip them or write nulls instead, run: ALTER QUERY ${queryId} SET '${FAIL_ON_ROW_SETTING}'='false';`
     return advise({ kind: 'processing', message: messageOf(error), cause: error }, remedy)
   }
   if (!(error instanceof StreamsError)) return error
