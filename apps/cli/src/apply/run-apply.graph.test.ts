@@ -117,6 +117,37 @@ test("a stream waits for a connector's topic and schema, which a renamed connect
   expect(listDeletions(renamed)).toEqual(['- connector feed.old', '- sql FEED'])
 })
 
+test('a stream stops waiting for a connector that has failed, and reports its cause', async () => {
+  writeFileSync(join(folder, 'words'), 'first\n')
+  const config = {
+    'connector.class': 'FileStreamSource',
+    file: join(folder, 'words'),
+    topic: 'broken.words',
+    'value.converter': 'LongConverter',
+  }
+  const connectors = { 'broken.source': { config } }
+  await apply({ connectors })
+  const readStatus = async () => (await fetch(`${kafka.connect.url}/connectors/broken.source/status`)).text()
+  await expect.poll(readStatus, { timeout: 60_000 }).toContain('FAILED')
+  const sql = ["CREATE STREAM words WITH (KAFKA_TOPIC='broken.words', VALUE_FORMAT='AVRO');"]
+  const declaration = await readDeclaration(new NodeDisk(), [write({ connectors, sql })], {})
+  const flags = {
+    bootstrapServer: kafka.bootstrapServers,
+    registry: kafka.registry.url,
+    connectUrl: kafka.connect.url,
+    sqlUrl: kafka.sql.url,
+  }
+  await withServices(flags as never, { needed: [], wantsAll: true }, async (services) => {
+    const plan = await preparePlan(services, declaration, {})
+    let reads = 0
+    const clock = { now: () => 20_000 * reads++, setTimer: services.client.clock.setTimer.bind(services.client.clock) }
+    await expect(applyChanges({ ...services, client: { clock } as never }, plan)).rejects.toThrow(
+      /connector broken.source, which writes broken.words, has stopped: .*LongConverter/,
+    )
+  })
+  await apply({ prefixes: ['broken.'] }, ...PRUNE)
+})
+
 test('--prune keeps what patterns, routers, references and servers that were not asked may use', async () => {
   const names = [
     'events',

@@ -16,6 +16,23 @@ export async function askWrittenTopics(connect: ConnectApi, config: Config): Pro
   return (response.status === 'fulfilled' && response.value) || undefined
 }
 
+/** Returns the cause if a connector writes this topic, and all that may write it have stopped. */
+export async function describeStoppedWriter(connect: ConnectApi, topic: string): Promise<string | undefined> {
+  // A worker that is away may come back and write the topic.
+  const [listing] = await Promise.allSettled([connect.list(['info', 'status'], 'health')])
+  if (listing.status === 'rejected') return undefined
+  let cause: string | undefined
+  for (const [name, { info, status }] of Object.entries(listing.value)) {
+    const written = await askWrittenTopics(connect, info.config)
+    if (written?.every((pattern) => !matchesWildcard(pattern, topic))) continue
+    for (const { health } of status.tasks.length > 0 ? status.tasks : [status.connector]) {
+      if (health?.state !== 'stopped') return undefined
+      if (written) cause = `connector ${name}, which writes ${topic}, has stopped: ${health.reason}. ${health.remedy}`
+    }
+  }
+  return cause
+}
+
 /** `tracked` are the topics that the worker has seen it use. */
 export function usesOfConnector(
   name: string,

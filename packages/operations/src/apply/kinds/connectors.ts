@@ -42,7 +42,8 @@ const OTHER_DEFAULTS: Risk = {
   reason: 'other defaults can change the types of fields, the registered schemas and the bytes of keys',
 }
 const VERBS = { running: 'resume', paused: 'pause', stopped: 'stop' } as const
-const apiOf = ({ connect }: Services) => new ConnectApi((method, path, body) => connect!.request(method, path, body))
+export const apiOf = ({ connect }: Services) =>
+  new ConnectApi((method, path, body) => connect!.request(method, path, body))
 
 interface ConnectorsState {
   readonly existing: ReadonlyMap<string, ConnectorState>

@@ -16,6 +16,8 @@ import type { Declaration } from '../declaration.ts'
 import { escapeVariables } from '../file/variables.ts'
 import { topicNamed } from '../graph.ts'
 import { describeError, identify } from '../sql-text.ts'
+import { describeStoppedWriter } from './connector-topics.ts'
+import { apiOf } from './connectors.ts'
 import { type Existing, readCatalog } from './sql-catalog.ts'
 import { checkSharedTopic, reportKeptHistory } from './sql-history.ts'
 import { previewDeclared, requestPreviews, type Statement } from './sql-preview.ts'
@@ -42,6 +44,8 @@ interface Work {
 
 const INPUT_WITHIN_MS = 120_000
 const POLL_MS = 500
+/** A connector whose settings were just corrected shows its old failure until its tasks have restarted. */
+const WRITER_CHECK_MS = 15_000
 
 export const sql: Adapter<SqlState, Work> = {
   kind: 'sql',
@@ -257,11 +261,18 @@ function compareStatement(statement: Statement, changed: ReadonlySet<string>, fi
 }
 
 /** Waits until a connector or a query has created the topic and the schemas of a statement. */
-async function previewWithInput({ sql: server, client: { clock } }: Services, statement: Statement) {
+async function previewWithInput(services: Services, statement: Statement) {
+  const { clock } = services.client
+  let checkAtMs = clock.now() + WRITER_CHECK_MS
   const waitsItself = statement.prelude.some((one) => /^ASSERT/i.test(one))
   for (const deadlineMs = clock.now() + INPUT_WITHIN_MS; ; await sleepOn(clock, POLL_MS)) {
-    const preview = (await requestPreviews(server!, [statement]))![0]!
+    const preview = (await requestPreviews(services.sql!, [statement]))![0]!
     if (!preview.lacksInput || preview.problem === undefined || waitsItself) return preview
+    if (services.connect && clock.now() >= checkAtMs) {
+      const cause = await describeStoppedWriter(apiOf(services), preview.topic!)
+      if (cause !== undefined) throw new InputError(cause)
+      checkAtMs = clock.now() + WRITER_CHECK_MS
+    }
     if (clock.now() > deadlineMs)
       throw new InputError(
         `no connector has written to ${preview.topic} within ${INPUT_WITHIN_MS / 1000} s. ottla connect status shows why one waits. If its table is empty, add a row, or declare the topic and list the columns`,
