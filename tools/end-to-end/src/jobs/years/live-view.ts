@@ -23,7 +23,8 @@ const REVENUE = `
   FROM items JOIN orders ON orders.id = order_id JOIN customers ON customers.id = customer_id
   GROUP BY country`
 const REPORT = `SELECT country, concat_ws(' ', items, total::float8, (to_jsonb(revenue) ->> 'discount')::float8) FROM revenue`
-const LOOKUP = `SELECT * FROM revenue WHERE country IN (${COUNTRIES.map((name) => `'${name}'`)});`
+const RARE_COUNTRY = 'ID'
+const LOOKUP = `SELECT * FROM revenue WHERE country IN (${[...COUNTRIES, RARE_COUNTRY].map((name) => `'${name}'`)});`
 
 async function start(site: Site) {
   const server = await startDatabaseServer(site)
@@ -113,13 +114,23 @@ const writeBadValue: ViewEvent = async ({ site, job, observer }) => {
   await site.run(advice)
 }
 
+/** A total outgrows the type of its column, and then its country loses all rows. */
+const fillAndEmptyGroup: ViewEvent = async ({ job, observer }) => {
+  await job.source.query(`
+    INSERT INTO customers VALUES (9, 'Sari', '${RARE_COUNTRY}');
+    INSERT INTO orders VALUES (9, 9, now());
+    INSERT INTO items VALUES (8, 9, 99999999.99), (9, 9, 99999999.99)`)
+  await observer.expectResult()
+  await job.source.query('DELETE FROM orders WHERE id = 9')
+}
+
 const cell = cellsOf(start)
 
 export const liveView: Job = {
   name: 'live-view',
   size: { files: ['kafka.yaml', 'revenue.sql'], unit: 'lines', limit: 60 },
   year: {
-    'set-up': cell(runQuietly),
+    'set-up': cell((scene) => runQuietly(scene).then(() => fillAndEmptyGroup(scene))),
     restart: cell(restartAll),
     'broker-away': cell(takeAway('broker', /broker/)),
     'registry-away': cell(takeRegistryAway('worker', 'sql')),
