@@ -55,7 +55,8 @@ export function testContext(given: Partial<SourceContext> = {}): TestContext {
   const sleep = async (delayMs: number) => {
     time.ms += delayMs
   }
-  const clock = { ...platform.clock, now: () => time.ms, monotonicMs: () => time.ms, sleep }
+  const setTimer = platform.clock.setTimer.bind(platform.clock)
+  const clock = { ...platform.clock, now: () => time.ms, monotonicMs: () => time.ms, sleep, setTimer }
   return { ...rest, time, warnings, logger: { ...logger, warn, error: warn }, platform: { ...platform, clock } }
 }
 
