@@ -7,6 +7,7 @@ import type { Row, Value } from '../../types/value.ts'
 import { ColumnError } from '../column-error.ts'
 import type { RecordPart } from '../record-part.ts'
 import { RowBatch } from '../row-batch.ts'
+import { describeLostValue, FULL_IDENTITY, isUnavailable } from './large-values.ts'
 
 const SOURCE = structType([
   { name: 'ts_ms', type: BIGINT },
@@ -21,9 +22,6 @@ export const CHANGE_COLUMNS: readonly Field[] = [
 ]
 
 export const DECLARE_KEY = "Declare the table with its database's PRIMARY KEY"
-const FULL_IDENTITY = 'Run ALTER TABLE ... REPLICA IDENTITY FULL in PostgreSQL'
-const UNAVAILABLE = '__debezium_unavailable_value'
-const UNAVAILABLE_BYTES = Buffer.from(UNAVAILABLE)
 
 type Event = readonly [before: Row | null, after: Row | null, operation: Value, source: Value, capturedMs: Value]
 type EventReader = Pick<Serde<Row | null>, 'deserialize'>
@@ -69,8 +67,7 @@ export function createChangeSerde(part: RecordPart, createReader: (events: Recor
       )
     if (!hasKey(after)) return reject('after', 'the key of a row is null or missing', DECLARE_KEY)
     const lost = used[after.findIndex(isUnavailable)]
-    if (lost)
-      report('LARGE_VALUE_LOST', lost.name, `an update lacks the unchanged value of ${lost.name}`, FULL_IDENTITY)
+    if (lost) onLoss?.(describeLostValue(lost.name))
     if (operation === 'u' && before === null && keys.length === 0)
       return reject('before', 'an update lacks its old row', `${DECLARE_KEY}. Or: ${FULL_IDENTITY}`)
     const retracts =
@@ -105,9 +102,4 @@ export function createChangeSerde(part: RecordPart, createReader: (events: Recor
       }
     },
   }
-}
-
-function isUnavailable(value: Value): boolean {
-  if (Array.isArray(value)) return value.length === 1 && isUnavailable(value[0])
-  return value === UNAVAILABLE || (value instanceof Uint8Array && UNAVAILABLE_BYTES.equals(value))
 }
