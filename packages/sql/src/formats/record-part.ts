@@ -45,6 +45,8 @@ export interface RecordPart {
   readonly takesBatches?: boolean
   /** Whether a value in a field without a column is a loss. */
   readonly copiesAll?: boolean
+  /** The positions of the columns in which a stand-in for the value, such as a removed field's default, is a loss. */
+  readonly needed?: readonly number[]
   /** The positions of the columns that the query does not read. */
   readonly unused?: readonly number[] | undefined
 }

@@ -5,6 +5,8 @@ import type { MaybePromise } from '@ottla/streams'
 import { takeEventTime } from '@ottla/streams/internal/time-header'
 import { hasRowBatches, recordPartOf, type Source } from '../catalog/source.ts'
 import { allFieldsOf } from '../catalog/source-row.ts'
+import { reportLostValues } from '../formats/debezium/large-values.ts'
+import type { RecordPart } from '../formats/record-part.ts'
 import { listRows } from '../formats/row-batch.ts'
 import { createRowSerde } from '../formats/row-serde.ts'
 import type { Row } from '../types/value.ts'
@@ -32,7 +34,7 @@ export function createTopicSerdes(
   registry: RunEnvironment['registry'],
   unusedValues?: readonly number[],
   onGap?: RunEnvironment['onGap'],
-  copiesAll = false,
+  use: Pick<RecordPart, 'copiesAll' | 'needed'> = {},
 ): { key: Serde<RecordKey>; value: Serde<Row> } {
   const reported = new Set<string>()
   const report = (loss: Gap) => {
@@ -44,14 +46,10 @@ export function createTopicSerdes(
   const onLoss = onGap && report
   // A stream may declare only a part of its key.
   const key = { ...recordPartOf(source, 'key'), onLoss, isPrimaryKey: source.type === 'TABLE' }
+  const value = { ...recordPartOf(source, 'value'), ...use, onLoss, takesBatches: hasRowBatches(source) }
   return {
     key: markKeyErrors(withWindow(createRowSerde(key, source.topic, registry), source.window)),
-    value: createRowSerde(
-      { ...recordPartOf(source, 'value'), onLoss, copiesAll, takesBatches: hasRowBatches(source) },
-      source.topic,
-      registry,
-      unusedValues,
-    ),
+    value: reportLostValues(createRowSerde(value, source.topic, registry, unusedValues), value),
   }
 }
 

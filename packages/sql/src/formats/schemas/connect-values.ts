@@ -61,6 +61,7 @@ export function createRowReader(
   versions: Versions = [],
 ): (value: ConnectValue) => Value[] | null {
   checkKeyFields(part, schema, versions)
+  checkRemovedFields(part, schema, versions)
   const read = createReader(
     typeOfPart(part),
     schema,
@@ -95,6 +96,17 @@ export function checkKeyFields(part: RecordPart, schema: ConnectSchema | null, v
       name,
       'Declare the table with its whole key',
     )?.('FIELD_DROPPED', 'a part of the key has no column, so rows that differ only in it replace each other')
+}
+
+/** Reports the needed columns whose field a version once had, and which this schema and the newest both lack. */
+function checkRemovedFields(part: RecordPart, schema: ConnectSchema | null, versions: Versions): void {
+  if (!part.format.isExact || part.copiesAll || isUnwrapped(part)) return
+  for (const column of (part.needed ?? []).map((index) => part.columns[index]!)) {
+    const [own, newest, ...earlier] = traceField([schema, ...versions], column)
+    if (own !== undefined || newest !== undefined || earlier.every((field) => field === undefined)) continue
+    const report = reporterOf(part.onLoss, column.name, 'Rebuild the query without this column')
+    report?.('VALUE_REPLACED', 'the field was removed from the schema, and is read as its default or as null')
+  }
 }
 
 /** Creates the conversion from a row to a value of this schema. A field without a column gets its default, or null. */

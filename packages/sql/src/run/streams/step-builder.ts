@@ -37,7 +37,7 @@ import { splitBatches } from './row-batches.ts'
 import { recordHistory } from './table-history.ts'
 import { buildClose, buildFirstSeen, buildSort } from './timed-steps.ts'
 import { compileTranscoder } from './transcoder.ts'
-import { findUnusedValues, readsTopic } from './unused-values.ts'
+import { findNeededValues, findUnusedValues, readsTopic } from './unused-values.ts'
 
 /** The columns of a null key, however many it has. */
 const NULL_KEY: Row = new Array(MAX_COLUMNS).fill(null)
@@ -171,7 +171,9 @@ export class StepBuilder {
     const unused = this.#environment.reportsRows ? [] : findUnusedValues(this.#steps, source)
     const copiesAll = this.#steps.some((step) => readsTopic(step, source.topic) && step.copiesAll)
     const { registry, onGap } = this.#environment
-    const { key, value } = createTopicSerdes(source, registry, unused, onGap, copiesAll)
+    // A stream's record replaces nothing, so it may lack values.
+    const needed = source.type === 'TABLE' ? findNeededValues(this.#steps, source) : []
+    const { key, value } = createTopicSerdes(source, registry, unused, onGap, { copiesAll, needed })
     if (this.#target !== undefined && value instanceof JsonCodec)
       Object.assign(value, { transcode: compileTranscoder(this.#steps[0]!, this.#target, value, this.#environment) })
     const records = this.streams.stream<RecordKey, Row>(source.topic, {

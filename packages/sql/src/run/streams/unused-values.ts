@@ -1,4 +1,4 @@
-import type { Step, StepOf } from '../../catalog/query-plan.ts'
+import { inputsOf, type Step, type StepOf } from '../../catalog/query-plan.ts'
 import { isStoredIn, type Source } from '../../catalog/source.ts'
 import { SYSTEM_COLUMNS } from '../../catalog/source-row.ts'
 import { listSlots } from '../../expressions/bound.ts'
@@ -25,4 +25,40 @@ export function findUnusedValues(steps: readonly Step[], source: Source): number
   return source.columns
     .filter((column) => isStoredIn(column, 'value'))
     .flatMap(({ name }, index) => (used.has(name) ? [] : index))
+}
+
+/**
+ * Returns the positions, within a record's value, of the columns that reach a query's result. They can be fewer than the
+ * used ones, because a query of one table stores all its columns.
+ */
+export function findNeededValues(steps: readonly Step[], source: Source): number[] {
+  const reads = steps.filter((step) => step.kind === 'read').filter(({ input }) => readsTopic(input, source.topic))
+  const needed = new Set(
+    reads.flatMap((read) =>
+      listNeededSlots(read, steps, read.fields.length).map(
+        (slot) => read.source.columns[read.fields[slot]! - SYSTEM_COLUMNS.length]?.name,
+      ),
+    ),
+  )
+  return source.columns
+    .filter((column) => isStoredIn(column, 'value'))
+    .flatMap(({ name }, index) => (needed.has(name) ? index : []))
+}
+
+/** Returns the positions in a step's rows that the later steps read. */
+function listNeededSlots(step: Step, steps: readonly Step[], width: number): number[] {
+  const next = steps.find((other) => inputsOf(other).includes(step))
+  switch (next?.kind) {
+    case 'gather':
+    case 'toTable':
+      return listNeededSlots(next, steps, width)
+    case 'filter':
+      return [...listSlots(next.condition), ...listNeededSlots(next, steps, width)]
+    case 'project':
+      return next.expressions.flatMap((expression) => listSlots(expression))
+    case 'aggregate':
+      return [...next.fields, ...(next.groupBy ?? []).flatMap((expression) => listSlots(expression))]
+    default:
+      return [...Array(width).keys()]
+  }
 }

@@ -1,0 +1,73 @@
+// @module-tag slow
+import { JsonRecords } from '@ottla/serdes/schemas'
+import { expect, test } from 'vitest'
+import { SimulatedService } from '../testing/simulated-service.ts'
+
+const SAFE = { defaults: 'safe-v1' }
+const PLACEHOLDER = '__debezium_unavailable_value'
+
+/** These queries read the column NOTE. */
+const AFFECTED = {
+  SUMMED: 'SELECT country, SUM(LEN(note)) n FROM orders GROUP BY country',
+  GROUPED: 'SELECT note, COUNT(*) n FROM orders GROUP BY note',
+  FILTERED: "SELECT id, country FROM orders WHERE note LIKE '%gift%'",
+  JOINED: 'SELECT id, note FROM orders JOIN countries ON country = code',
+}
+const UNAFFECTED = {
+  COUNTED: "SELECT country, COUNT(*) n FROM orders WHERE country <> 'FR' GROUP BY country",
+  NAMED: 'SELECT id, name FROM orders JOIN countries ON country = code',
+}
+
+/** Writes a row with an Avro schema of just its fields. */
+async function writeAvro(sql: SimulatedService, row: Record<string, string>): Promise<void> {
+  const fields = Object.keys(row).map((name) => ({ name, type: 'string', default: '' }))
+  const text = { schema: JSON.stringify({ type: 'record', name: 'Order', fields }), schemaType: 'AVRO' } as const
+  const { id } = await sql.registry.register('s-value', text)
+  const write = await new JsonRecords(sql.registry).writer({ id, ...text })
+  await sql.client.produce('s', [{ key: 'o-1', value: write(JSON.stringify(row)) }])
+}
+
+async function createTables(sql: SimulatedService, queries: Record<string, string>): Promise<void> {
+  await sql.execute(`CREATE TABLE orders (id STRING PRIMARY KEY) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='AVRO');
+    CREATE TABLE countries (code STRING PRIMARY KEY, name STRING) WITH (KAFKA_TOPIC='c', VALUE_FORMAT='JSON', PARTITIONS=1);`)
+  for (const [name, query] of Object.entries(queries)) await sql.execute(`CREATE TABLE ${name} AS ${query};`)
+}
+
+async function expectStopped(sql: SimulatedService, tables: string[], cause = /./): Promise<void> {
+  await sql.world.sleep(10_000)
+  const errors: Record<string, string> = {}
+  for (const { sinks, queryErrors } of (await sql.execute('SHOW QUERIES EXTENDED;')).queryDescriptions)
+    if (queryErrors.length > 0) errors[sinks[0]] = queryErrors[0].errorMessage
+  expect(errors).toEqual(Object.fromEntries(tables.map((name) => [name, expect.stringMatching(cause)])))
+}
+
+test('the placeholder of a large value stops only the queries that read its column', () =>
+  SimulatedService.run(async (sql) => {
+    await writeAvro(sql, { country: 'DE', note: PLACEHOLDER })
+    await createTables(sql, { ...AFFECTED, ...UNAFFECTED })
+    await expectStopped(sql, Object.keys(AFFECTED), /LARGE_VALUE_LOST.*NOTE/)
+  }, SAFE))
+
+test('the placeholder stops a table of JSON, but not a stream, whose sink may know it', () =>
+  SimulatedService.run(async (sql) => {
+    const topic = "WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');"
+    await sql.execute(`CREATE TABLE orders (id STRING PRIMARY KEY, note STRING) ${topic}
+      CREATE STREAM changes (id STRING KEY, note STRING) ${topic}
+      CREATE TABLE kept AS SELECT * FROM orders; CREATE STREAM passed AS SELECT * FROM changes;`)
+    await sql.write('s', [{ key: 'o-1', value: { note: PLACEHOLDER } }])
+    await expectStopped(sql, ['KEPT'], /LARGE_VALUE_LOST.*NOTE/)
+  }, SAFE))
+
+test('a removed field stops only the queries that name it, and a field that was added later stops none', () =>
+  SimulatedService.run(async (sql) => {
+    await writeAvro(sql, { country: 'DE' })
+    await writeAvro(sql, { country: 'DE', note: 'a gift', status: 'paid' })
+    await createTables(sql, { SUMMED: AFFECTED.SUMMED, COUNTED: UNAFFECTED.COUNTED, COPIED: 'SELECT * FROM orders' })
+    await expectStopped(sql, [])
+    await writeAvro(sql, { country: 'DE', status: 'sent' })
+    await expectStopped(sql, ['SUMMED'], /VALUE_REPLACED.*NOTE.*removed/)
+
+    await sql.execute('REBUILD TABLE summed AS SELECT country, SUM(LEN(status)) n FROM orders GROUP BY country;')
+    await sql.world.sleep(60_000)
+    expect((await sql.query("SELECT n FROM summed WHERE country = 'DE';"))[0]).toBe('4')
+  }, SAFE))
