@@ -54,6 +54,7 @@ export function createRunReader<R, B>(
     handlingMsMax: parts.group && parts.membership() && parts.config.maxPollIntervalMs,
     awaitHandler: closeWait.ownCaller.awaitHandler,
     isEnding: () => waiter.isEnding,
+    hasFailure: () => waiter.hasFailure,
     takeRecord: () => (waiter.isEnding ? undefined : (source.takeRecord() as MaybeTaken<R>)),
     takeBatch: () => (waiter.isEnding ? undefined : (source.takeBatch() as MaybeTaken<B>)),
     takeSlice: (sink) => source.takeSlice(sink),

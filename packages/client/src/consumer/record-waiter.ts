@@ -32,6 +32,11 @@ export class RecordWaiter {
     return this.#isEnding
   }
 
+  /** Whether the next request for records will throw. */
+  get hasFailure(): boolean {
+    return this.#failure !== undefined
+  }
+
   /** Whether the consumer is closing or has failed fatally. */
   get isOver(): boolean {
     return this.#isEnding || this.#failure?.isLasting === true

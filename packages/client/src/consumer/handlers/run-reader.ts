@@ -29,6 +29,8 @@ export interface RunReader<R = unknown, B = unknown> {
   start(): void
   /** Whether the consumer is closing or its signal has aborted. */
   isEnding(): boolean
+  /** Whether the consumer has a failure that `next` has not yet reported or recovered from. */
+  hasFailure(): boolean
   takeRecord(): MaybeTaken<R>
   takeBatch(): MaybeTaken<B>
   takeSlice(sink: SliceSink): boolean | Promise<unknown>

@@ -78,8 +78,9 @@ export class RunningBatch {
 
   #stateOf(part: Slices): RunState {
     const { reader, hasRunFailed, senderOf } = this.#context
+    // A failed consumer rejoins its group only after the batch has ended, and no transaction can commit until then.
     const mustRelease = ({ partition }: Taken<RecordSlice>) =>
-      partition.isLeaving || reader.isEnding() || hasRunFailed()
+      partition.isLeaving || reader.isEnding() || reader.hasFailure() || hasRunFailed()
     return {
       isLost: () => part.some(isOutdated),
       hasRunFailed,
