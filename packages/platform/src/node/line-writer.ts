@@ -23,9 +23,9 @@ function writeAll(descriptor: number, bytes: Buffer): void {
       position += writeSync(descriptor, bytes, position)
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException
-      // The pipe's reader has exited or the disk is full. Drop the line: there is nowhere to report this, and the
-      // process must continue.
-      if (code === 'EPIPE' || code === 'ENOSPC') return
+      // The pipe's reader has exited or the disk or quota is full. Drop the line: there is nowhere to report this,
+      // and the process must continue.
+      if (code === 'EPIPE' || code === 'ENOSPC' || code === 'EDQUOT' || code === 'EFBIG') return
       if (code !== 'EAGAIN' && code !== 'EBUSY') throw error
       // A non-blocking pipe is full until its reader catches up.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, FULL_PIPE_WAIT_MS)
