@@ -59,7 +59,7 @@ it('saves the parts that it leads, one round at a time and once per interval', (
         ['a', null],
       ]),
     )
-    for (const delayMs of [990, 20, 990]) {
+    for (const delayMs of [990, 20, 980]) {
       await sleep(delayMs)
       await save()
     }

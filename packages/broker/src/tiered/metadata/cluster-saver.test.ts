@@ -56,3 +56,20 @@ it('saves the latest records and no secrets, keeps a part that fails, and can be
     expect(await readParts('metadata')).toEqual([metadata])
   })
 })
+
+it('saves a snapshot although the broker restarts more often than the interval', async () => {
+  const world = new World('restarts')
+  const bucket = new FaultyBucket(world)
+  const simulated = await SimulatedBroker.prepare(world, {
+    settings: { ...settings, 'remote.log.snapshot.interval.ms': '120000' },
+    objects: (platform) => bucket.connect(platform),
+  })
+  await world.run(async () => {
+    for (let run = 0; run < 2; run++) {
+      await simulated.start()
+      await world.sleep(90_000)
+      await simulated.stop()
+    }
+  })
+  expect([...bucket.objects.keys()]).toContainEqual(expect.stringMatching(/\/metadata$/))
+})

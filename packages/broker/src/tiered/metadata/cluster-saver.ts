@@ -21,6 +21,9 @@ export interface ClusterSources {
 
 type Step = readonly [part: string, save: () => Promise<void>]
 
+/** A broker saves nothing this soon after its start, when it may still be loading its groups. */
+const START_DELAY_MS = 60_000
+
 /**
  * Saves the cluster's state for `ottla tiered restore-cluster`. Each part is saved by the leader of the partition that
  * holds it, so the brokers need no permissions and no agreement. If a former leader overwrites a part with older
@@ -29,7 +32,9 @@ type Step = readonly [part: string, save: () => Promise<void>]
 export class ClusterSaver {
   readonly #context: TieringContext
   readonly #sources: ClusterSources & LeaderAccess
-  #startedMs: number
+  readonly #startedMs: number
+  /** The wall-clock time of the last attempt, or of the start. */
+  #attemptedAtMs: number
   #isSaving = false
   #failedCount = 0
   /** The number of the interval in which this process last saved a restore point. */
@@ -40,6 +45,7 @@ export class ClusterSaver {
     this.#context = context
     this.#sources = sources
     this.#startedMs = context.clock.monotonicMs()
+    this.#attemptedAtMs = context.clock.now()
     context.metrics.observe(tieringMetrics.unsavedParts, () => this.#failedCount)
   }
 
@@ -49,14 +55,14 @@ export class ClusterSaver {
     if (!image().topicsByName.has(CONSUMER_OFFSETS)) this.#noGroupsAtMs = clock.now()
   }
 
-  /** Saves this broker's parts if the interval has passed. A part that fails keeps its previous content. */
+  /** Saves this broker's parts if a new interval has begun. A part that fails keeps its previous content. */
   async saveIfDue(metadataTopic: TopicImage): Promise<void> {
     const { clock, config, storage, signal } = this.#context
     const intervalMs = config().remoteLogSnapshotIntervalMs
     if (intervalMs === 0) this.#failedCount = 0
-    if (intervalMs === 0 || this.#isSaving || clock.monotonicMs() - this.#startedMs < intervalMs) return
+    if (intervalMs === 0 || this.#isSaving || !this.#isDue(intervalMs)) return
     this.#isSaving = true
-    this.#startedMs = clock.monotonicMs()
+    this.#attemptedAtMs = clock.now()
     const snapshot = new ClusterSnapshot(storage, metadataTopic.id)
     let failedCount = 0
     for (const [part, save] of this.#ownParts(snapshot, metadataTopic, intervalMs)) {
@@ -70,6 +76,16 @@ export class ClusterSaver {
     }
     this.#failedCount = failedCount
     this.#isSaving = false
+  }
+
+  /**
+   * Intervals follow the wall clock, so that all brokers save at about the same time. With a timer for each broker,
+   * every restart would postpone its parts, and a partition could move from one leader to the next without being saved.
+   */
+  #isDue(intervalMs: number): boolean {
+    const { clock } = this.#context
+    if (clock.monotonicMs() - this.#startedMs < Math.min(intervalMs, START_DELAY_MS)) return false
+    return Math.floor(clock.now() / intervalMs) !== Math.floor(this.#attemptedAtMs / intervalMs)
   }
 
   *#ownParts(snapshot: ClusterSnapshot, metadataTopic: TopicImage, intervalMs: number): Generator<Step> {
