@@ -191,3 +191,18 @@ it('registers an Avro schema whose references reach one subject under two names'
   const value = { of: { of: 'EUR' } }
   expect((await pass(avro({ registry, schema: record('Bill', 'Money'), references }), value)).read).toEqual(value)
 })
+
+it.each([
+  [z.date(), '"2026-03-01T09:30:00.123456+00:00"', 1],
+  [z.date(), '"2026-03-01T09:30:00.123000Z"', 0],
+  [z.iso.datetime(), '"2026-03-01T09:30:00.123456Z"', 0],
+  [z.json(), '{"ids": [1, -9007199254740993]}', 1],
+  [z.json(), '[9007199254740991, 0.12345678901234567891, 1e300, "a\\" 9007199254740993"]', 0],
+])('warns once if reading loses digits: case %#', async (field, text, count) => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  const serde = plain(z.object({ field }))
+  const read = () => serde.deserialize(Buffer.from(`{"field": ${text}}`), { topic: 'orders', part: 'value' }, [])
+  await read()
+  await read()
+  expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('orders'), { code: 'OTTLA_DIGITS_LOST' }]))
+})

@@ -4,6 +4,7 @@ import { describeMisspeltOptions } from '../config/unknown-options.ts'
 import { copyData } from './copy-data.ts'
 import { jsonLossListeners, stringifyChecked } from './json-loss.ts'
 import type { Serde } from './serde.ts'
+import { hasRoundedInteger, LostDigitsWarning } from './validation/lost-digits.ts'
 import type { StandardSchema, ValidatedSerde } from './validation/standard-schema.ts'
 import { withValidator } from './validation/validated-serde.ts'
 
@@ -83,7 +84,16 @@ export function json(options: JsonOptions & { readonly schema?: StandardSchema }
   if (problem !== undefined) process.emitWarning(problem, { code: 'OTTLA_UNKNOWN_OPTION' })
   if (schema === undefined) return createJson(strict)
   if (strict === false) throw new TypeError('json is always strict with a schema: remove strict')
-  return withValidator(schema, createJson(false))
+  const rounding = new LostDigitsWarning('integer')
+  return withValidator(schema, {
+    ...createJson(false),
+    deserialize: (bytes, context) => {
+      const text = decoder.decode(bytes)
+      const value: unknown = JSON.parse(text)
+      if (!rounding.hasWarned && hasRoundedInteger(text)) rounding.report(context)
+      return value
+    },
+  })
 }
 
 function rejectLoss(problem: string): never {

@@ -11,22 +11,29 @@ import {
 } from './standard-schema.ts'
 
 const TIMESTAMP = /^((?:\d{4}|[+-]\d{6})-\d\d-\d\d)T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/
+const BELOW_MILLISECONDS = /\.\d{3}0*[1-9]/
 /** Each round lets one more stage of a pipe see its dates. The limit also bounds the cost of an invalid record. */
 const ROUNDS_MAX = 100
+
+/** Called for a timestamp that has more digits than its `Date`. */
+type OnCut = () => void
 
 /**
  * Validates parsed JSON, which has no dates. A timestamp that the validator rejects as a string is offered again as a
  * `Date`, so a field that is declared as a string stays one. The value is changed in place.
  */
-export function validateWithDates(value: unknown, validate: Validate, round = 0): Later<Validation> {
+export function validateWithDates(value: unknown, validate: Validate, onCut?: OnCut, round = 0): Later<Validation> {
   return andThen(validate(value), (result) => {
     if (result.issues === undefined || round === ROUNDS_MAX) return result
     const root = { value }
     // A union reports one issue for all of its members, so look inside only if no issue names a timestamp itself.
-    const named = Array.from(result.issues).filter((issue) => reviveAt(root, issue, false))
-    if (named.length === 0 && Array.from(result.issues).filter((issue) => reviveAt(root, issue, true)).length === 0)
+    const named = Array.from(result.issues).filter((issue) => reviveAt(root, issue, false, onCut))
+    if (
+      named.length === 0 &&
+      Array.from(result.issues).filter((issue) => reviveAt(root, issue, true, onCut)).length === 0
+    )
       return result
-    return andThen(validateWithDates(root.value, validate, round + 1), (next) => {
+    return andThen(validateWithDates(root.value, validate, onCut, round + 1), (next) => {
       if (next.issues === undefined) return next
       if (named.length === 0) return result
       const failing = new Set(Array.from(next.issues, (issue) => pathOf(issue).join('.')))
@@ -35,7 +42,7 @@ export function validateWithDates(value: unknown, validate: Validate, round = 0)
   })
 }
 
-function reviveAt(root: Container, issue: Issue, isDeep: boolean): boolean {
+function reviveAt(root: Container, issue: Issue, isDeep: boolean, onCut?: OnCut): boolean {
   let parent = root
   let key: PropertyKey = 'value'
   for (const next of pathOf(issue)) {
@@ -44,15 +51,17 @@ function reviveAt(root: Container, issue: Issue, isDeep: boolean): boolean {
     parent = child
     key = next
   }
-  return revive(parent, key, isDeep)
+  return revive(parent, key, isDeep, onCut)
 }
 
-function revive(parent: Container, key: PropertyKey, isDeep: boolean): boolean {
+function revive(parent: Container, key: PropertyKey, isDeep: boolean, onCut?: OnCut): boolean {
   const value = parent[key]
-  if (isContainer(value)) return isDeep && Object.keys(value).filter((member) => revive(value, member, true)).length > 0
+  if (isContainer(value))
+    return isDeep && Object.keys(value).filter((member) => revive(value, member, true, onCut)).length > 0
   const day = typeof value === 'string' ? TIMESTAMP.exec(value)?.[1] : undefined
   // `Date` would read 30 February as a day in March.
   if (day === undefined || new Date(day).getUTCDate() !== Number(day.slice(-2))) return false
+  if (BELOW_MILLISECONDS.test(value as string)) onCut?.()
   parent[key] = new Date(value as string)
   return true
 }

@@ -3,6 +3,7 @@ import { copyData } from '../copy-data.ts'
 import { stringifyChecked } from '../json-loss.ts'
 import type { Serde } from '../serde.ts'
 import { findLostDate, validateWithDates } from './dates.ts'
+import { LostDigitsWarning } from './lost-digits.ts'
 import {
   andThen,
   isContainer,
@@ -35,6 +36,7 @@ export function withValidator<Input, Output>(
     strip === undefined
       ? removeUndeclared(input, output, validate)
       : andThen(strip(input), (result) => removeUndeclared(input, outputOf(result), strip))
+  const cutting = new LostDigitsWarning('timestamp')
   return {
     schema,
     copyValue: copyData,
@@ -51,7 +53,10 @@ export function withValidator<Input, Output>(
     },
     deserialize: (bytes, context, headers) =>
       andThen(serde.deserialize(bytes, context, headers), (parsed) =>
-        andThen(validateWithDates(parsed, validate), outputOf),
+        andThen(
+          validateWithDates(parsed, validate, () => cutting.report(context)),
+          outputOf,
+        ),
       ) as Later<Output>,
   }
 }
