@@ -5,6 +5,12 @@ const orders = topic('orders', { key: string(), value: json<{ cents: number }>()
 const invoices = topic('invoices', { key: string(), value: json<{ cents: number }>() })
 const SHIPPING_CENTS = 490
 
+function addShipping({ cents }: { cents: number }) {
+  // Without a schema, json() does not check what a producer has sent.
+  if (!Number.isSafeInteger(cents)) throw new TypeError('cents must be an integer')
+  return { cents: cents + SHIPPING_CENTS }
+}
+
 const client = await connect({
   bootstrapServers: OTTLA_BOOTSTRAP_SERVER,
   defaults: 'safe-v1',
@@ -12,7 +18,7 @@ const client = await connect({
   sslTruststoreLocation: 'cluster/ca.pem',
   sasl: { mechanism: 'SCRAM-SHA-512', username: 'billing', password: BILLING_PASSWORD },
 })
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => client.close())
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => client.close())
 
 await client.consumer({ groupId: 'billing', topics: [orders] }).run({
   producer: client.producer({ transactionalId: `billing-${INSTANCE}` }),
@@ -20,7 +26,7 @@ await client.consumer({ groupId: 'billing', topics: [orders] }).run({
   eachRecords: (records, transaction) =>
     transaction.send(
       invoices,
-      records.map(({ key, value }) => ({ key, value: value && { cents: value.cents + SHIPPING_CENTS } })),
+      records.map(({ key, value }) => ({ key, value: value && addShipping(value) })),
     ),
   onFailure: { deadLetterTopic: 'orders-dead' },
 })

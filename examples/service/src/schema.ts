@@ -5,7 +5,7 @@ export const Order = z.object({
   id: z.string().min(1),
   customer: z.string(),
   cents: z.int().nonnegative(),
-  placed: z.date(),
+  placed: z.iso.datetime({ offset: true }), // a Date would cut microseconds
 })
 export type Order = z.infer<typeof Order>
 

@@ -40,7 +40,9 @@ export function describeNewCluster(nodes: ClusterNode[], { layout, store }: Choi
 export function extendCluster(cluster: ClusterDescription, nodes: ClusterNode[], choices: Choices): ClusterDescription {
   for (const name of ['layout', 'store'] as const) {
     if ((choices[name] ?? cluster[name]) !== cluster[name])
-      throw new UsageError(`--${name} differs from the first run. Edit the nodes' settings, or use another --directory`)
+      throw new UsageError(
+        `--${name} differs from the first run. Repeat its value, which is in cluster.json. To change it, edit the nodes' settings, or use another --directory`,
+      )
   }
   if (nodes.length === 0) return cluster
   const textOf = (node: ClusterNode) => `${formatAddress(node)}${node.rack === undefined ? '' : `/${node.rack}`}`
