@@ -1,7 +1,7 @@
 import { openShop } from './shop.ts'
 
 const { client, orders } = await openShop()
-process.once('SIGINT', () => client.close())
+process.on('SIGINT', () => client.close())
 
 const consumer = client.consumer({
   groupId: 'shipping',

@@ -6,7 +6,7 @@ const { client, orders } = await openShop()
 const producer = client.producer()
 const countries = ['DE', 'FR', 'ES', 'IT']
 let isRunning = true
-process.once('SIGINT', () => {
+process.on('SIGINT', () => {
   isRunning = false
 })
 
