@@ -347,7 +347,7 @@ export class Connection {
     const request = {
       ...options.expected,
       clientSoftwareName: options.softwareName ?? 'ottla',
-      clientSoftwareVersion: options.softwareVersion ?? '0.5.0',
+      clientSoftwareVersion: options.softwareVersion ?? '0.6.0',
     }
     let version = apiVersionsApi.latestStable
     for (;;) {
