@@ -74,3 +74,8 @@ it.each([true, false])(
     })
   },
 )
+
+it.each([{ auditLogDir: '/var/log/ottla' }, { auditLogTopic: '__audit_log' }])('names the audit log in %o', (audit) => {
+  const config = { remoteLogSnapshotTopics: [], ...audit }
+  expect(describeCluster(cluster, { clusterId: 'c', includesSecrets: true, config }).omitted).toContain('the audit log')
+})

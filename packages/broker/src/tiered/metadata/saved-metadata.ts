@@ -100,7 +100,7 @@ export function describeCluster(image: MetadataImage, scope: SavedScope): SavedM
     else users.push({ ...user, salt: toBase64(salt), storedKey: toBase64(storedKey), serverKey: toBase64(serverKey) })
   }
   if (image.delegationTokens.size > 0) omitted.add('the delegation tokens')
-  if (config.auditLogDir) omitted.add('the audit log')
+  if (config.auditLogDir || config.auditLogTopic) omitted.add('the audit log')
   const links = describeLinks(image)
   return {
     clusterId,
