@@ -56,7 +56,7 @@ export async function createSync(name: string, options: CreateOptions): Promise<
   })
   if (include && plan.tables.length === 0) throw new InputError('--include matches no table that the user can see')
   reportUnused(plan)
-  reportMissingExtensions(name, plan)
+  reportMissingExtensions(name, plan.missingExtensions)
   const obstacles = describeObstacles(plan)
   const pair = [
     [names.sink, plan.sink],
@@ -105,11 +105,11 @@ export function reportUnused(plan: Pick<SyncPlan, 'unused'>): void {
 }
 
 /** This is no obstacle, because text holds the values of most such types, and a hosted target may not offer the extension. */
-function reportMissingExtensions(name: string, { missingExtensions }: SyncPlan): void {
+export function reportMissingExtensions(name: string, missingExtensions: SyncPlan['missingExtensions']): void {
   for (const [extension, tables] of missingExtensions ?? []) {
     const lines = [
       `The target lacks the extension ${extension}, so these tables get another type, or stop: ${tables.join(', ')}.`,
-      `Run this in the target, and once the sync exists, ottla sync repair ${name} TABLE for each of them:`,
+      `Run this in the target, and then, while the sync runs, ottla sync repair ${name} TABLE for each of them:`,
       `  CREATE EXTENSION "${extension.replaceAll('"', '""')}";`,
     ]
     printNotice(lines.map(printable).join('\n'))

@@ -205,6 +205,29 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     await succeed('delete', 'wiki', '--yes')
   })
 
+  test('reports a missing extension that a later migration needs', { tags: 'long' }, async () => {
+    const { postgres, urlOf } = site
+    for (const name of ['blog', 'blog_copy']) await postgres.sql('postgres', `CREATE DATABASE ${name}`)
+    await postgres.sql('blog', 'CREATE TABLE authors (id int PRIMARY KEY); INSERT INTO authors VALUES (1)')
+    await succeed('create', 'blog', '--from', urlOf(postgres, 'blog'), '--to', urlOf(postgres, 'blog_copy'))
+    expect(await succeed('verify', 'blog')).not.toContain('extension')
+
+    await postgres.sql(
+      'blog',
+      "CREATE EXTENSION citext; ALTER TABLE authors ADD handle citext; INSERT INTO authors VALUES (2, 'Ann')",
+    )
+    expect.soft(await succeed('verify', 'blog')).toMatch(/lacks the extension citext.*public\.authors/)
+    expect
+      .soft(
+        site
+          .log()
+          .match(/.*the target lacks the type.*/g)
+          ?.at(-1) ?? '',
+      )
+      .toMatch(/authors.*handle.*citext/)
+    await succeed('delete', 'blog', '--yes')
+  })
+
   test('names the cause of a wrong password, a closed port or a bad name in one line', async () => {
     const { mariadb, urlOf } = site
     const from = urlOf(mariadb, 'mysql', 'nobody:w0rd')

@@ -7,6 +7,7 @@ import {
   type Copy,
   copyNameOf,
   type DatabaseAddress,
+  findMissingExtensions,
   kindOf,
   labelOf,
   openCopy,
@@ -25,7 +26,7 @@ import { Progress } from '../output/progress.ts'
 import { eraseStatus, withStatus } from '../output/status-line.ts'
 import { findTable } from './change-sync.ts'
 import { CHECK_MS, CopyWatch, NOTICE_MS } from './copy-watch.ts'
-import { readAddress } from './create-sync.ts'
+import { readAddress, reportMissingExtensions } from './create-sync.ts'
 import { SyncConnectors, type SyncOptions } from './sync-connectors.ts'
 
 interface VerifyOptions extends SyncOptions {
@@ -81,6 +82,10 @@ export async function verifySync(name: string, given: readonly string[], options
       },
     ),
   )
+  // If no table could be compared, a database may be down, and the outcomes say so.
+  const hasCompared = outcomes.some(({ rowCount }) => rowCount !== undefined)
+  if (hasCompared && 'dialect' in to && [from, to].every(({ dialect }) => dialect.name === 'PostgreSQL'))
+    reportMissingExtensions(name, await withConnection(from, (source) => findMissingExtensions(source, tables, to)))
   const badCount = outcomes.filter(isBad).length
   if (badCount > 0) process.exitCode = exitCode.failed
   if (options.output !== 'table') return printData(outcomes, options.output)

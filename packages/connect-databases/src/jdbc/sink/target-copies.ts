@@ -270,10 +270,19 @@ export class TargetCopies {
   ): Promise<WantedTable> {
     const { renames, types } = layout
     const findDeclared = await this.#copyTypes(live, layout)
-    const { settings, database, planner } = this.#parts
+    const { settings, database, planner, context } = this.#parts
     const fields = fieldsOf(row, settings)
     const { acceptTypes } = targetDdl[database.dialect.name]
     const accepted = types && (await acceptTypes?.([...types.values()], source?.connector, await database.connection()))
+    if (database.dialect.name === 'PostgreSQL' && source?.connector === 'postgresql') {
+      for (const [column, type] of types ?? []) {
+        if (accepted?.includes(type)) continue
+        context.logger.warn(
+          { table: live.name.name, column, type },
+          'the target lacks the type of a column, so the copy may compare its values differently; create the extension there, and copy the table again',
+        )
+      }
+    }
     const typeOf = ({ name, isKey }: RecordField) => {
       const type = types?.get(name) ?? ''
       if (!accepted?.includes(type)) return undefined
