@@ -1,13 +1,13 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
 import type { Properties } from '@ottla/connect'
+import { findMissingExtensions } from '@ottla/connect-databases/internal/postgres-extensions'
 import {
   addressOfSink,
   addressOfSource,
   type Copy,
   copyNameOf,
   type DatabaseAddress,
-  findMissingExtensions,
   kindOf,
   labelOf,
   openCopy,

@@ -1,7 +1,6 @@
 export { addressOfSink, type DatabaseAddress, describeAddress, parseAddress, withConnection } from './address.ts'
 export { addressOfSource, copyNameOf, kindOf, labelOf, namesOf, selectTables } from './connector-settings.ts'
 export { planSync, type SyncPlan } from './plan-sync.ts'
-export { findMissingExtensions } from './postgres-extensions.ts'
 export type { SourceTable } from './server-kind.ts'
 export { type Copy, openCopy } from './verify/row-readers.ts'
 export { type Verified, verifyTable } from './verify/verify-table.ts'
