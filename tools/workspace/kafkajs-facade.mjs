@@ -9,12 +9,13 @@ import { transform } from 'esbuild'
 const PACKAGE = 'node_modules/kafkajs'
 
 /**
- * The sandbox of jest 27 and older lacks some of Node's globals. Tests replace members of the exported object, and with
+ * The sandbox of jest 27 and older lacks some of Node's globals. They are read outside it, because Node.js 24 aborts if
+ * a sandbox is the first to read a lazy one. Tests replace members of the exported object, and with
  * `__esModule`, TypeScript's `import *` returns that object instead of a copy.
  */
 const COMMONJS_ENTRY = `"use strict";
 for (const name of ["AbortController", "AbortSignal", "DOMException", "MessageChannel", "TextDecoder", "TextEncoder", "crypto", "fetch", "performance", "setImmediate", "structuredClone"]) {
-  if (!(name in globalThis)) globalThis[name] = require("vm").runInThisContext("globalThis")[name];
+  if (!(name in globalThis)) globalThis[name] = require("vm").runInThisContext("globalThis." + name);
 }
 module.exports = { ...require("@ottla/client/kafkajs"), Kafka: require("../${PACKAGE}/src/index.js") };
 Object.defineProperty(module.exports, "__esModule", { value: true });
