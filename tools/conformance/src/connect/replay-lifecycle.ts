@@ -102,7 +102,8 @@ function stepsOf(
 ): Record<string, () => Promise<unknown>> {
   return {
     'PUT config': async () => {
-      await herder.putConnector(name, config)
+      // Kafka's default limit applies only if it is written out. Otherwise a task waits for the end of an outage.
+      await herder.putConnector(name, { 'errors.retry.timeout': '0', ...config })
       await client.clock.sleep(2_000)
       await client.produce('later-a', [{ value: 'v' }])
     },
