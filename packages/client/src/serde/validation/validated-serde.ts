@@ -1,9 +1,9 @@
 import { types } from 'node:util'
 import { copyData } from '../copy-data.ts'
 import { stringifyChecked } from '../json-loss.ts'
+import { LostDigitsWarning } from '../lost-digits.ts'
 import type { Serde } from '../serde.ts'
 import { findLostDate, validateWithDates } from './dates.ts'
-import { LostDigitsWarning } from './lost-digits.ts'
 import {
   andThen,
   isContainer,

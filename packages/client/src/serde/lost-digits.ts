@@ -1,5 +1,5 @@
 /** Producers in other languages write times and integers with more digits than JavaScript's types have. */
-import type { SerdeContext } from '../serde.ts'
+import type { SerdeContext } from './serde.ts'
 
 const losses = {
   timestamp:
