@@ -3,7 +3,7 @@ import { applyDefaults } from '../config/other-defaults.ts'
 import { describeMisspeltOptions } from '../config/unknown-options.ts'
 import { copyData } from './copy-data.ts'
 import { jsonLossListeners, stringifyChecked } from './json-loss.ts'
-import { hasRoundedInteger, LostDigitsWarning } from './lost-digits.ts'
+import { createRoundingCheck } from './lost-digits.ts'
 import type { Serde } from './serde.ts'
 import type { StandardSchema, ValidatedSerde } from './validation/standard-schema.ts'
 import { withValidator } from './validation/validated-serde.ts'
@@ -84,16 +84,7 @@ export function json(options: JsonOptions & { readonly schema?: StandardSchema }
   if (problem !== undefined) process.emitWarning(problem, { code: 'OTTLA_UNKNOWN_OPTION' })
   if (schema === undefined) return createJson(strict)
   if (strict === false) throw new TypeError('json is always strict with a schema: remove strict')
-  const rounding = new LostDigitsWarning('integer')
-  return withValidator(schema, {
-    ...createJson(false),
-    deserialize: (bytes, context) => {
-      const text = decoder.decode(bytes)
-      const value: unknown = JSON.parse(text)
-      if (!rounding.hasWarned && hasRoundedInteger(text)) rounding.report(context)
-      return value
-    },
-  })
+  return withValidator(schema, createJson(false))
 }
 
 function rejectLoss(problem: string): never {
@@ -105,6 +96,7 @@ function reportLoss(problem: string): void {
 }
 
 function createJson<T>(strict: boolean | undefined): Serde<T> {
+  const checkRounding = createRoundingCheck()
   return {
     serialize: (value, context) => {
       const isStrict = strict ?? context?.strictJson
@@ -115,7 +107,11 @@ function createJson<T>(strict: boolean | undefined): Serde<T> {
       if (text === undefined) throw new TypeError(`a ${typeof value} cannot be serialized as JSON`)
       return text
     },
-    deserialize: (bytes) => JSON.parse(decoder.decode(bytes)) as T,
+    deserialize: (bytes, context) => {
+      const value = JSON.parse(decoder.decode(bytes)) as T
+      checkRounding(bytes, 0, context)
+      return value
+    },
     copyValue: copyData,
     isImmediate: true,
   }

@@ -1,4 +1,5 @@
 import type { DescMessage } from '@bufbuild/protobuf'
+import type { SerdeContext } from '@ottla/client'
 import type { PropertyWatch } from '../unknown-properties.ts'
 import type { MessagePath } from './message-path.ts'
 import type { PrefixedWriter } from './prefix.ts'
@@ -74,8 +75,8 @@ export interface Encoder extends Values {
 /** Decodes the payloads of one writer's schema. */
 export interface Decoder extends Values {
   readonly recordName: string | undefined
-  /** Decodes the payload that begins at `start`. */
-  decode(bytes: Uint8Array, start: number): unknown
+  /** Decodes the payload that begins at `start`. A warning names the topic of the `context`. */
+  decode(bytes: Uint8Array, start: number, context?: SerdeContext): unknown
   /** Returns the encoder of the same schema. Present if values are read as they were written, and others can lose fields. */
   encoder?(): Encoder
   /** Converts a migrated value to the type that the application receives. */

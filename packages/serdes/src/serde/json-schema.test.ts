@@ -1,6 +1,6 @@
 import { createServer, type Server } from 'node:http'
 import { listenLocally } from '@ottla/platform/testing'
-import { afterAll, beforeAll, expect, it } from 'vitest'
+import { afterAll, beforeAll, expect, it, vi } from 'vitest'
 import { z } from 'zod'
 import { jsonSchema, RegistryClient } from './index.ts'
 
@@ -112,4 +112,19 @@ it('gives an old record the defaults of required properties that were added sinc
   expect(await read(old)).toEqual({ note: null, payments: [{ iban: 'DE1', currency: 'EUR' }] })
   await expect(read({ note: '' })).rejects.toThrow("required property 'payments'")
   await expect(async () => serde.serialize(old, context, [])).rejects.toThrow('must')
+})
+
+it.each([
+  ['without a schema', {}],
+  ['with a validator', { schema: z.object({ id: z.number() }), defaults: 'safe-v1' }],
+])('warns once when it rounds an integer, %s', async (_, options) => {
+  using warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  const serde = jsonSchema({ registry, ...options })
+  const read = (id: string) => serde.deserialize(Buffer.from(`\0\0\0\0\x07{"id":${id}}`), context, [])
+  // Records with the same layout take a faster path.
+  for (let count = 0; count < 100; count++) await read('9007199254740991')
+  expect(warn).not.toHaveBeenCalled()
+  await read('9007199254740993')
+  await read('9007199254740995')
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('orders'), { code: 'OTTLA_DIGITS_LOST' }]])
 })

@@ -1,5 +1,5 @@
-import type { Serde, StandardSchema, ValidatedSerde } from '@ottla/client'
-import { withValidator } from '@ottla/client/internal'
+import type { Serde, SerdeContext, StandardSchema, ValidatedSerde } from '@ottla/client'
+import { createRoundingCheck, withValidator } from '@ottla/client/internal'
 import { bufferOf } from '@ottla/platform'
 import { LayoutReader } from '../json-values/layout-reader.ts'
 import { writePlainJson } from '../json-values/plain-writer.ts'
@@ -101,6 +101,7 @@ class JsonFormat implements Format {
   readonly #given: GivenSchema | undefined
   readonly #givenType: (() => Promise<JsonType>) | undefined
   readonly #compile: (schema: SchemaText) => Promise<JsonType>
+  readonly #checkRounding = createRoundingCheck()
 
   constructor(options: JsonSchemaOptions, formerText?: GivenSchema['formerText']) {
     const text = givenText(options, 'JSON')
@@ -140,7 +141,12 @@ class JsonFormat implements Format {
     const given = await this.#givenType?.()
     const needsFields = given === undefined && (schema as StoredSchema).ruleSet !== undefined
     const type = given ?? (needsFields ? await this.#compile(target?.schema ?? schema) : undefined)
-    return new JsonDecoder(titleOf(schema), { type, isChecked: given !== undefined, isMigrated: target?.isMigrated })
+    return new JsonDecoder(titleOf(schema), {
+      type,
+      isChecked: given !== undefined,
+      isMigrated: target?.isMigrated,
+      checkRounding: this.#checkRounding,
+    })
   }
 }
 
@@ -182,6 +188,7 @@ interface JsonReading {
   /** Whether decoded values are validated. */
   readonly isChecked: boolean
   readonly isMigrated: boolean | undefined
+  readonly checkRounding: ReturnType<typeof createRoundingCheck>
 }
 
 class JsonDecoder implements Decoder {
@@ -189,18 +196,21 @@ class JsonDecoder implements Decoder {
   readonly settle?: (value: unknown) => unknown
   readonly #type: JsonType | undefined
   readonly #checked: JsonType | undefined
+  readonly #checkRounding: JsonReading['checkRounding']
   readonly #layouts = new LayoutReader()
 
-  constructor(recordName: string | undefined, { type, isChecked, isMigrated = false }: JsonReading) {
+  constructor(recordName: string | undefined, { type, isChecked, isMigrated = false, checkRounding }: JsonReading) {
     this.recordName = recordName
     this.#type = type
+    this.#checkRounding = checkRounding
     const wanted = isChecked ? type : undefined
     this.#checked = isMigrated ? undefined : wanted
     if (isMigrated && wanted !== undefined) this.settle = (value) => completed(value, wanted)
   }
 
-  decode(bytes: Uint8Array, start: number): unknown {
+  decode(bytes: Uint8Array, start: number, context?: SerdeContext): unknown {
     const value: unknown = this.#layouts.read(bytes, start) ?? JSON.parse(bufferOf(bytes).toString('utf8', start))
+    this.#checkRounding(bytes, start, context)
     return this.#checked === undefined ? value : completed(value, this.#checked)
   }
 

@@ -136,7 +136,7 @@ export class SchemaSerde<T> implements Serde<T> {
         return (
           rules === undefined
             ? decode(codecs, id, found, bytes, start)
-            : readByRules({ bytes, start, headers, decoder, rules })
+            : readByRules({ bytes, start, context, headers, decoder, rules })
         ) as T
       })
   }
@@ -348,15 +348,16 @@ interface RuledRecord<T> {
 interface RuledBytes {
   readonly bytes: Uint8Array
   readonly start: number
+  readonly context: SerdeContext
   readonly headers: readonly RecordHeader[]
   readonly decoder: Decoder
   readonly rules: ReadRules
 }
 
-function decode({ versions }: TopicCodecs, id: number | string, reader: Reader, bytes: Uint8Array, start: number) {
+function decode(codecs: TopicCodecs, id: number | string, reader: Reader, bytes: Uint8Array, start: number) {
   const { decoder } = reader.written
-  if (decoder.encoder !== undefined && typeof id === 'number') versions.add(id, decoder)
-  return reader.decoder.decode(bytes, start)
+  if (decoder.encoder !== undefined && typeof id === 'number') codecs.versions.add(id, decoder)
+  return reader.decoder.decode(bytes, start, codecs.context)
 }
 
 function readerKeyOf(id: number | string, path: MessagePath): number | string {
@@ -365,15 +366,15 @@ function readerKeyOf(id: number | string, path: MessagePath): number | string {
 
 const loadRules = () => Promise.all([import('./rules/schema-rules.ts'), import('./rules/rule-runtime.ts')])
 
-async function readByRules({ bytes, start, headers, decoder, rules }: RuledBytes): Promise<unknown> {
+async function readByRules({ bytes, start, context, headers, decoder, rules }: RuledBytes): Promise<unknown> {
   const ruled = rules.domain !== undefined || rules.migrations.length > 0 ? decoder.forRules?.() : undefined
   if (ruled !== undefined)
-    return ruled.convert(await readByRules({ bytes, start, headers, decoder: ruled.decoder, rules }))
+    return ruled.convert(await readByRules({ bytes, start, context, headers, decoder: ruled.decoder, rules }))
   const record = { original: bytes, headers }
   const { encoding, migrations, domain } = rules
   let value: unknown
-  if (encoding === undefined) value = decoder.decode(bytes, start)
-  else value = decoder.decode((await encoding.run(bytes.subarray(start), record)) as Uint8Array, 0)
+  if (encoding === undefined) value = decoder.decode(bytes, start, context)
+  else value = decoder.decode((await encoding.run(bytes.subarray(start), record)) as Uint8Array, 0, context)
   for (const migration of migrations) value = await migration.run(value, record)
   if (decoder.settle !== undefined) value = decoder.settle(value)
   return domain === undefined ? value : domain.run(value, record)
