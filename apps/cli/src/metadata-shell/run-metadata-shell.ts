@@ -47,6 +47,11 @@ async function runInteractive(shell: MetadataShell, read: ReturnType<typeof meta
       completer: (line: string) => [shell.completions(line).map(printable), line],
     }),
   })
+  // The input can end while its lines still wait, and Node.js 24 rejects a prompt after that.
+  let isOpen = true
+  lines.once('close', () => {
+    isOpen = false
+  })
   if (isTerminal) terminal.out("Browse the metadata as directories and files. Type 'help' for the commands.")
   lines.prompt()
   for await (const line of lines) {
@@ -58,7 +63,7 @@ async function runInteractive(shell: MetadataShell, read: ReturnType<typeof meta
       shell.run(words, terminal, true)
     }
     if (shell.isOver) break
-    lines.prompt()
+    if (isOpen) lines.prompt()
   }
   lines.close()
   // An interactive user has already seen any errors, so they do not affect the exit code.
