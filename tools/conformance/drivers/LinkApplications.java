@@ -98,7 +98,9 @@ public class LinkApplications {
         .to("totals", Produced.with(Serdes.String(), Serdes.String()));
     KafkaStreams streams = new KafkaStreams(builder.build(), with(
         "application.id", "totals", "processing.guarantee", "exactly_once_v2", "state.dir", stateDirectory,
-        "commit.interval.ms", "500", "producer.transaction.timeout.ms", "60000"));
+        "commit.interval.ms", "500", "producer.transaction.timeout.ms", "60000",
+        // As the migration guide advises: a purge that overtakes the link fails the repartition topic.
+        "repartition.purge.interval.ms", "604800000"));
     streams.setUncaughtExceptionHandler(error -> {
       fail(error);
       return null;
