@@ -45,6 +45,19 @@ function hasOldValueReader(step: Step, program: readonly Step[]): boolean {
     .some((child) => /^(suppress|filter|filterNot|groupBy)$/.test(child.op) || hasOldValueReader(child, program))
 }
 
+/** Makes every record after a restart newer than all records before it. */
+function advanceTimeAtRestarts(trial: Trial): Trial {
+  let [latestMs, floorMs] = [-1, -1]
+  const input = trial.input.map((entry) => {
+    if (entry.restart) floorMs = latestMs + 1
+    if (entry.topic === undefined) return entry
+    const timestamp = Math.max(entry.timestamp, floorMs)
+    latestMs = Math.max(latestMs, timestamp)
+    return { ...entry, timestamp }
+  })
+  return { ...trial, input }
+}
+
 export const knownDifferences: readonly KnownDifference[] = [
   {
     reason: 'Kafka loses final results that an in-memory store has expired',
@@ -130,5 +143,10 @@ export const knownDifferences: readonly KnownDifference[] = [
         ? { ...step, type: 'tumbling', sizeMs: step.gapMs, gapMs: undefined }
         : undefined,
     ),
+  },
+  {
+    reason: 'Ottla subscribes again for a row of a foreign-key join that is not newer than the last restart',
+    avoid: (trial) =>
+      trial.program.some(({ foreignKey }) => foreignKey !== undefined) ? advanceTimeAtRestarts(trial) : trial,
   },
 ]
