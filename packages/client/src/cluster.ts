@@ -12,9 +12,10 @@ import type { LeaderHint, MetadataSnapshot, NodeEndpoint, TopicMetadata } from '
 import { ClientMetrics } from './metrics/client-metrics.ts'
 import type { OwnCodecs } from './own-codecs.ts'
 import { retrying } from './retry.ts'
-/** The dependencies and settings of a `Cluster`. */ import { SetupWarnings } from './setup-warnings.ts'
+import { SetupWarnings } from './setup-warnings.ts'
 import type { Tracing } from './tracing/tracing.ts'
 
+/** The dependencies and settings of a `Cluster`. */
 export interface ClusterOptions {
   readonly clock: Clock
   readonly random: Random
@@ -235,6 +236,29 @@ export class Cluster {
   /** Drops a cached coordinator. Call this if it is unreachable or responds with NOT_COORDINATOR. */
   forgetCoordinator(kind: CoordinatorKind, key: string): void {
     this.#coordinators.delete(`${kind} ${key}`)
+  }
+
+  /**
+   * Asks another broker whether `nodeId` has been replaced as a coordinator, which `nodeId` may not know yet. If so, caches
+   * its successor. Returns false if that broker does not respond.
+   *
+   * @internal
+   */
+  async isCoordinatorReplaced(kind: CoordinatorKind, key: string, nodeId: number): Promise<boolean> {
+    const others = this.#shuffled([...this.metadata.brokers].filter(([id]) => id !== nodeId))
+    const [witnessId] = others.find(([, { host, port }]) => !this.#pool.isSuspect(host, port)) ?? []
+    if (witnessId === undefined) return false
+    try {
+      const found = await findCoordinator(await this.connection(witnessId, 'control'), kind, key)
+      if (found.nodeId === nodeId) return false
+      if (this.metadata.brokers.has(found.nodeId))
+        this.#coordinators.set(`${kind} ${key}`, Promise.resolve(found.nodeId))
+      else this.forgetCoordinator(kind, key)
+      return true
+    } catch (error) {
+      if (error instanceof ConnectionError || error instanceof KafkaError) return false
+      throw error
+    }
   }
 
   /** Runs `attempt` and retries it after retriable errors, with exponential backoff, until the timeout. */

@@ -179,6 +179,38 @@ describe('after a commit whose first EndTxn was not answered', () => {
   )
 })
 
+describe('a commit that a broker rejects with INVALID_TXN_STATE', () => {
+  const commitAfter = (change: (broker: ModelBroker) => unknown) =>
+    play(
+      async (broker, producer) => {
+        await producer.begin()
+        await producer.send('orders', { value: 'a', partition: 0 })
+        broker.rejection = (name, nodeId) => (name === 'EndTxn' && nodeId === 1 ? 'INVALID_TXN_STATE' : undefined)
+        await change(broker)
+        const error = await producer.commit().catch((cause) => cause.errorName)
+        return { error, attempts: broker.requests.filter((name) => name === 'EndTxn').length }
+      },
+      { nodeCount: 2 },
+    )
+
+  it('goes to the new coordinator if that broker does not know yet that it was replaced', async () => {
+    const result = await commitAfter((broker) => {
+      broker.coordinatorId = 2
+      broker.staleNodes.add(1)
+    })
+    expect(result).toEqual({ error: undefined, attempts: 2 })
+  })
+
+  it('fails at once if that broker is the coordinator', async () => {
+    expect(await commitAfter(() => {})).toEqual({ error: 'INVALID_TXN_STATE', attempts: 1 })
+  })
+
+  it('fails with that error if no other broker responds', async () => {
+    const result = await commitAfter((broker) => broker.close())
+    expect(result).toEqual({ error: 'INVALID_TXN_STATE', attempts: 1 })
+  })
+})
+
 describe('an abort that the coordinator rejects with INVALID_TXN_STATE', () => {
   const record = { value: 'a', partition: 0 }
 

@@ -382,7 +382,7 @@ export class TransactionManager implements SendGate {
     const { cluster, config } = this.#options
     return cluster.retrying(
       async () => {
-        const { connection } = await cluster.coordinator(kind, key)
+        const { nodeId, connection } = await cluster.coordinator(kind, key)
         for (let pauseCount = 0; ; pauseCount += 1) {
           signal?.throwIfAborted()
           try {
@@ -392,6 +392,11 @@ export class TransactionManager implements SendGate {
             if (name === 'CONCURRENT_TRANSACTIONS' && pauseCount < 50) {
               await cluster.clock.sleep(CONCURRENT_BACKOFF_MS)
               continue
+            }
+            // With version 2, the partitions' leaders begin a transaction at the coordinator. A replaced coordinator has not
+            // seen that, and rejects the commit from its memory until it learns of the election.
+            if (name === 'INVALID_TXN_STATE' && (await cluster.isCoordinatorReplaced(kind, key, nodeId))) {
+              throw new KafkaError('NOT_COORDINATOR', `broker ${nodeId} no longer coordinates ${key}`, { cause: error })
             }
             // An unanswered request may arrive late, and would end or join the next transaction of this epoch (KAFKA-17754).
             if (error instanceof ConnectionError && this.#isStarted && !this.#isV2) this.#needsEpoch = true

@@ -65,9 +65,11 @@ export class ModelBroker {
   metadataCount = 0
   fault: (batch: ArrivedBatch) => Fault | undefined = () => undefined
   /** Chooses an error for requests other than Produce and Metadata. */
-  rejection: (name: string) => ErrorName | undefined = () => undefined
+  rejection: (name: string, nodeId: number) => ErrorName | undefined = () => undefined
   /** The node id that FindCoordinator returns. */
   coordinatorId = 1
+  /** The nodes whose metadata lags, and that still name themselves as the coordinator. */
+  readonly staleNodes = new Set<number>()
   /** The epoch that the next InitProducerId returns. */
   producerEpoch = 0
   readonly #topic: string
@@ -138,7 +140,7 @@ export class ModelBroker {
     }
     const name = request.header.api?.name ?? String(apiKey)
     this.requests.push(name)
-    const rejected = this.rejection(name)
+    const rejected = this.rejection(name, nodeId)
     const errorCode = rejected === undefined ? 0 : errorCodes[rejected]
     const answer = <Response>(
       api: ApiSpec<unknown, Response> | ApiSpec<never, Response>,
@@ -149,11 +151,11 @@ export class ModelBroker {
       case produceApi.key:
         this.#produce(request, nodeId)
         break
-      case findCoordinatorApi.key:
-        if (request.header.apiVersion < 4)
-          answer(findCoordinatorApi, { nodeId: this.coordinatorId, host, port, errorCode })
-        else answer(findCoordinatorApi, { coordinators: [{ nodeId: this.coordinatorId, host, port, errorCode }] })
+      case findCoordinatorApi.key: {
+        const found = { nodeId: this.staleNodes.has(nodeId) ? nodeId : this.coordinatorId, host, port, errorCode }
+        answer(findCoordinatorApi, request.header.apiVersion < 4 ? found : { coordinators: [found] })
         break
+      }
       case initProducerIdApi.key:
         answer(initProducerIdApi, { errorCode, producerId: this.#nextProducerId++, producerEpoch: this.producerEpoch })
         break
