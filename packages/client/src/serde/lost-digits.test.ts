@@ -3,14 +3,14 @@ import { expect, it, vi } from 'vitest'
 import { hasRoundedInteger } from './lost-digits.ts'
 import { json } from './text.ts'
 
-it('warns once when json() without a schema rounds an integer, and names the topic', () => {
+it('warns once when json() without a schema rounds an integer, and names the topic', async () => {
   using warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
   const serde = json()
   const read = (text: string) => serde.deserialize(Buffer.from(text), { topic: 'posts', part: 'value' }, [])
-  read('{"id":"1541815603606036481","atMicros":1772357400123456}')
+  await read('{"id":"1541815603606036481","atMicros":1772357400123456}')
   expect(warn).not.toHaveBeenCalled()
-  read('{"id":1541815603606036481}')
-  read('{"id":1541815603606036483}')
+  await read('{"id":1541815603606036481}')
+  await read('{"id":1541815603606036483}')
   expect(warn.mock.calls).toEqual([[expect.stringContaining('posts'), { code: 'OTTLA_DIGITS_LOST' }]])
 })
 

@@ -20,7 +20,8 @@ log.dirs=${join(directory, 'data')}`,
   const format = await runOttla('storage', 'format', '--standalone', '-t', 'MkU3OEVBNTcwNTJENDM2Qk', '-c', settings)
   expect(format).toMatchObject({ code: 0, err: '' })
 
-  using _ = vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from(['ls\ncd local\nls\n']))
+  const input = Readable.from(['ls\ncd local\nls\n']) as typeof process.stdin
+  using _ = vi.spyOn(process, 'stdin', 'get').mockReturnValue(input)
   const snapshot = join(directory, 'data/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint')
   const shell = await runOttla('metadata-shell', '--snapshot', snapshot)
   expect(shell).toMatchObject({ code: 0, err: '', out: 'image\nlocal\nversion\n' })
