@@ -43,7 +43,12 @@ export async function judgeRecordedBroker(directory: string, onStep: OnStep): Pr
   }
 }
 
-/** Runs the recorded properties file unchanged. Only the ports are overridden, because they may be in use. */
+const CENTURY_MS = 100 * 365 * 86_400_000
+
+/**
+ * Runs the recorded properties file, with free ports. The roll time is overridden too: once the recording is older than
+ * that, Ottla tiers its active segments, and the tiered offsets are no longer the recorded ones.
+ */
 function withOwnProperties(): BrokerProgram {
   return {
     ...ottla(),
@@ -53,6 +58,7 @@ function withOwnProperties(): BrokerProgram {
         `listeners=PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
         `advertised.listeners=PLAINTEXT://127.0.0.1:${port}`,
         `controller.quorum.voters=1@127.0.0.1:${controllerPort}`,
+        `log.roll.ms=${CENTURY_MS}`,
       ].flatMap((setting) => ['--override', setting])
       return { file: process.execPath, args: [ottlaFile(), 'broker', 'start', 'server.properties', ...overrides] }
     },
