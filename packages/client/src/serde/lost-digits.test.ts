@@ -19,10 +19,11 @@ it('finds exactly the integers that a number changes, at any position', () => {
   const digits = fc.oneof(near, fc.bigInt(0n, 10n ** 20n)).map(String)
   const forms = ['#', '-#', '#.5', '0.#', '#e1', '#E-9', '"#"', '"é: #"', '"\\" #"', '"# \\\\"', '{"#":1}']
   const item = fc.record({ digits, form: fc.constantFrom(...forms), padding: fc.nat(17) })
-  const isRounded = ({ digits, form }) => form.endsWith('#') && form.length < 3 && String(Number(digits)) !== digits
+  const isRounded = ({ digits, form }: { digits: string; form: string }) =>
+    ['#', '-#'].includes(form) && String(Number(digits)) !== digits
   const property = fc.property(fc.array(item, { maxLength: 4 }), fc.constantFrom('', '\0"99'), (items, prefix) => {
     const texts = items.map(({ digits, form, padding }) => ' '.repeat(padding) + form.replace('#', digits))
-    const text = texts.length === 1 ? texts[0] : `[${texts}]`
+    const text = texts.length === 1 ? texts.join() : `[${texts}]`
     JSON.parse(text)
     expect(hasRoundedInteger(Buffer.from(prefix + text), prefix.length)).toBe(items.some(isRounded))
   })

@@ -116,7 +116,7 @@ it('gives an old record the defaults of required properties that were added sinc
 
 it.each([
   ['without a schema', {}],
-  ['with a validator', { schema: z.object({ id: z.number() }), defaults: 'safe-v1' }],
+  ['with a validator', { schema: z.object({ id: z.number() }), defaults: 'safe-v1' as const }],
 ])('warns once when it rounds an integer, %s', async (_, options) => {
   using warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
   const serde = jsonSchema({ registry, ...options })
