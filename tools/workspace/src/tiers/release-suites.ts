@@ -70,10 +70,9 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     name: `job-${job}`,
     steps: endToEnd(`jobs ${job} --packed`),
   })),
-  ...['service', 'live-view'].map((job) => ({
-    name: `job-${job}-kafka`,
-    steps: endToEnd(`jobs ${job} --kafka 4.4.0`),
-  })),
+  { name: 'job-service-kafka', steps: endToEnd('jobs service --kafka 4.4.0') },
+  // When the only broker restarts, Kafka 4.3 and 4.4 can drop a transaction's marker (KAFKA-20734), which stalls a query.
+  { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0') },
   { name: 'upgrade-brokers', steps: endToEnd('upgrade') },
   {
     name: 'upgrade-services',
