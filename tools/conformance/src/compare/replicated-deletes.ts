@@ -70,7 +70,8 @@ async function ask(client: Client, follower: BrokerProcess): Promise<Map<string,
   await step('frozen follower: the time runs out', 20, 500)
   await step('frozen follower: no time', 30, 0)
   await step('frozen follower: a negative time', 40, -1)
-  await step('frozen follower: what it has deleted already', 10, 500)
+  // The leader syncs its checkpoint first. The limit still ends before the follower is fenced, so a wait for it would show.
+  await step('frozen follower: what it has deleted already', 10, SESSION_MS / 4)
   await step('frozen follower: between its start and that of the leader', 15, 500)
   await step('frozen follower: above the high watermark', 150, 500)
   await step('frozen follower: up to the high watermark', -1, 500)
