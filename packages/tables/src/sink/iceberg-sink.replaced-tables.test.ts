@@ -156,15 +156,43 @@ it('shows the old rows and columns until a read has ended, also across a restart
     expect((await rowsOf(scene)).map(({ code, total }) => `${code} ${total}`).sort()).toEqual(['a one', 'b three'])
   }))
 
+function alter(from: Row = source) {
+  const event = { op: 'u', source: from, before: { id: 0, remark: null, paid: null } }
+  return {
+    value: encode(event, { ...event, before: { id: 1, remark: 'a', paid: true } }),
+    headers: [{ key: '__ottla.alter', value: 'key=id&was.remark=note' }],
+  }
+}
+
 it('keeps the rows of a table whose columns are added, renamed and dropped', () =>
   SinkScene.run(async (scene) => {
     await scene.start(SETTINGS)
-    const event = { op: 'u', source, before: { id: 0, remark: null, paid: null } }
-    await send(scene, 'orders', read({ id: 1 }, { note: 'a', total: 1 }), {
-      value: encode(event, { ...event, before: { id: 1, remark: 'a', paid: true } }),
-      headers: [{ key: '__ottla.alter', value: 'key=id&was.remark=note' }],
-    })
+    await send(scene, 'orders', read({ id: 1 }, { note: 'a', total: 1 }), alter())
     expect([await rowsOf(scene), scene.failure]).toEqual([[{ id: 1, remark: 'a', paid: null }], undefined])
+  }))
+
+it("applies a change of columns that is a table's first record after a restart, also if it is repeated", () =>
+  SinkScene.run(async (scene) => {
+    await scene.start(SETTINGS)
+    await send(scene, 'orders', read({ id: 1 }, { note: 'a', total: 1 }))
+    for (let count = 0; count < 2; count++) {
+      await scene.stop()
+      await scene.start(SETTINGS)
+      await send(scene, 'orders', alter())
+      expect([await rowsOf(scene), scene.failure]).toEqual([[{ id: 1, remark: 'a', paid: null }], undefined])
+    }
+  }))
+
+it('does not change the columns of a table for another source table with the same name', () =>
+  SinkScene.run(async (scene) => {
+    const topics = ['db.public.line_items', 'db.public.line-items']
+    succeeded(await scene.client.admin.topics.create(topics.map((name) => ({ name, partitions: 1 }))))
+    await scene.start({ ...SETTINGS, topics: topics.join() })
+    const value = encode({ op: 'r', source: { ...source, table: 'line_items' }, after: { id: 1, note: 'a' } })
+    await send(scene, topics[0]!, { key: encode({ id: 1 }), value })
+    await send(scene, topics[1]!, alter({ ...source, table: 'line-items' }))
+    expect(await rowsOf(scene, 'shop.line_items')).toEqual([{ id: 1, note: 'a' }])
+    expect(scene.failure).toContain('the copy of line-items would overwrite shop.line_items')
   }))
 
 it('asks for another read of a table that was dropped in the catalog', () =>

@@ -2,6 +2,7 @@ import { readTombstoneRetention } from '@ottla/client/parts'
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
 import {
   CopyCore,
+  decodeAlteration,
   decodeChange,
   findReadStep,
   IncompleteCopyError,
@@ -300,8 +301,10 @@ export class Session {
     const topic = record.originalTopic
     if (mayUpsert && this.#unclaimed.has(topic) && kindOfCaptured(record.value)) {
       const target = { id: config.label, inspect: async () => (exists ? 'present' : 'absent') }
-      if (!(await this.#core.owners.claim(this.#host.config.nameOf(topic), target, record, decodeChange(record))))
-        return false
+      // A change of columns has no row to decode, but it needs the table as a row does.
+      const alteration = decodeAlteration(record)
+      const change = alteration === undefined ? decodeChange(record) : ({ ...alteration, kind: 'upsert' } as const)
+      if (!(await this.#core.owners.claim(this.#host.config.nameOf(topic), target, record, change))) return false
     }
     if (record.value !== null) this.#unclaimed.delete(topic)
     return true
