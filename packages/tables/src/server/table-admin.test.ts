@@ -1,6 +1,8 @@
 // @module-tag slow
-import { RemoteStorageError } from '@ottla/tiered-storage'
+import { MemoryObjectStore, RemoteStorageError } from '@ottla/tiered-storage'
 import { expect, it } from 'vitest'
+import { BuiltInCatalog } from '../catalog/built-in-catalog.ts'
+import { parseTableLabel } from '../sink/sink-config.ts'
 import { SinkScene } from '../testing/sink-scene.ts'
 import { describeTable } from './describe-table.ts'
 import { newTable } from './new-table.ts'
@@ -68,6 +70,41 @@ it('shows that records have fields outside their schema, and continues', () =>
       rows: 2,
       errors: [expect.stringContaining('in the field note, a value was dropped')],
     })
+  }))
+
+it('lists each gap of a connector with several tables under the table that it concerns', () =>
+  SinkScene.run(async (scene) => {
+    const topics = ['accounts', 'orders', 'orders-1']
+    for (const name of topics) {
+      if (name !== 'orders') await scene.client.admin.createTopic({ name, partitions: 1 })
+      await scene.client.produce(name, [{ value: '{"id":1}' }])
+    }
+    await scene.start({ topics: topics.join() })
+    const expected = [
+      { subject: 'orders', table: 'default.orders' },
+      { subject: 'orders-0', table: 'default.orders' },
+      { subject: 'orders-1', table: 'default.orders_1' },
+      { subject: 'default.orders_1', table: 'default.orders_1' },
+      { subject: 'note', table: 'default.accounts' },
+    ]
+    const connectors = {
+      listGaps: async () => expected.map(({ subject }) => ({ subject })),
+      list: async () => new Map([['sink', { info: { name: 'sink' } }]]),
+    }
+    // Only the built-in catalog lists its tables.
+    const catalog = new BuiltInCatalog({
+      files: new MemoryObjectStore(),
+      warehouse: 's3://lake',
+      platform: scene.platform,
+    })
+    for (const [label, { schemas, properties = {} }] of scene.warehouse.tables)
+      await catalog.createTable(parseTableLabel(label)!, {
+        schema: schemas[0]!,
+        spec: { 'spec-id': 0, fields: [] },
+        properties,
+      })
+    const admin = new TableAdmin(catalog, connectors as unknown as TableConnectors, {})
+    expect(await admin.listGaps(new Viewer(scene.client, undefined))).toEqual(expected)
   }))
 
 it('resumes a table only with its mode and partitioning', () =>

@@ -104,15 +104,18 @@ export class TableAdmin {
   async listGaps(user: Viewer): Promise<(GapListing & { readonly table: string })[]> {
     if (!(await user.mayOnCluster('describe-configs')))
       throw new HttpError(403, 'gaps need the permission DescribeConfigs on the cluster, together with Describe')
-    const gaps = []
-    const writers = new Set<string>()
-    for await (const { name: table, connector, connectProblem } of this.list(user)) {
+    const byWriter = new Map<string, WrittenTable[]>()
+    for await (const { name, topics, connector, connectProblem } of this.list(user)) {
       if (connectProblem !== undefined) throw new HttpError(503, connectProblem)
       const writer = connector?.info.name
-      if (writer === undefined || writers.has(writer)) continue
-      writers.add(writer)
-      for (const gap of await this.#connectors.listGaps(user, writer)) gaps.push({ ...gap, table })
+      if (writer === undefined) continue
+      if (!byWriter.has(writer)) byWriter.set(writer, [])
+      byWriter.get(writer)!.push({ name, topics })
     }
+    const gaps = []
+    for (const [writer, tables] of byWriter)
+      for (const gap of await this.#connectors.listGaps(user, writer))
+        gaps.push({ ...gap, table: findTableOfGap(gap, tables).name })
     return gaps
   }
 
@@ -200,6 +203,19 @@ export class TableAdmin {
       (error) => unknown(messageOf(error)),
     )
   }
+}
+
+type WrittenTable = Pick<FoundTable, 'name' | 'topics'>
+
+/** A subject can be a table, a topic or a partition. Any other gap is listed under the connector's first table. */
+function findTableOfGap({ subject }: GapListing, tables: readonly WrittenTable[]): WrittenTable {
+  const findReader = (topic: string) => tables.find(({ topics }) => topics.includes(topic))
+  return (
+    tables.find(({ name }) => name === subject) ??
+    findReader(subject) ??
+    findReader(subject.replace(/-\d+$/, '')) ??
+    tables[0]!
+  )
 }
 
 function checkResumable(
