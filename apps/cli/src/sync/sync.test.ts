@@ -228,6 +228,33 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     await succeed('delete', 'blog', '--yes')
   })
 
+  test.each(['database', 'tables'])(
+    'verifies that a copy in %s has a new column without values',
+    { tags: 'long' },
+    async (target) => {
+      const { postgres, urlOf, connectUrl } = site
+      const name = `notes_${target}`
+      for (const database of [name, `${name}_copy`]) await postgres.sql('postgres', `CREATE DATABASE ${database}`)
+      await postgres.sql(name, 'CREATE TABLE notes (id int PRIMARY KEY); INSERT INTO notes VALUES (1)')
+      const to = target === 'tables' ? target : urlOf(postgres, `${name}_copy`)
+      await succeed('create', name, '--from', urlOf(postgres, name), '--to', to)
+      await succeed('verify', name)
+      const setSink = async (action: string) =>
+        expect(await runOttla('connect', action, `sync-${name}-sink`, '--url', connectUrl)).toMatchObject({ code: 0 })
+
+      await setSink('stop')
+      await postgres.sql(name, 'ALTER TABLE notes ADD title text')
+      const { code, out } = await site.sync('verify', name, '--wait', '1s')
+      expect([code, out]).toEqual([1, expect.stringContaining('the copy lacks these columns: title')])
+      expect(out).not.toContain('equal')
+
+      await setSink('resume')
+      await succeed('verify', name)
+      await succeed('status', name)
+      await succeed('delete', name, '--yes')
+    },
+  )
+
   test('names the cause of a wrong password, a closed port or a bad name in one line', async () => {
     const { mariadb, urlOf } = site
     const from = urlOf(mariadb, 'mysql', 'nobody:w0rd')

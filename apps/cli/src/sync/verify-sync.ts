@@ -99,8 +99,8 @@ export async function verifySync(name: string, given: readonly string[], options
   )
 }
 
-function isBad({ differences }: Outcome): boolean {
-  return differences?.length !== 0
+function isBad({ differences, missingColumns }: Outcome): boolean {
+  return differences?.length !== 0 || missingColumns?.length !== 0
 }
 
 /** Compares a second time if the connector has changed the copy's columns or read it again meanwhile, as it does after a migration. */
@@ -153,8 +153,12 @@ async function withCopy<T>(
     nodePlatform({ logger: createProcessLogger(), metrics: new MetricRegistry() }),
   )
   const table = { namespace: to.catalog['tables.namespace']!.split('.'), name }
+  const copy: Copy = {
+    findMissing: (columns) => scanner.findMissing(table, columns),
+    scan: (columns) => scanner.scan(table, columns),
+  }
   try {
-    return await work((await scanner.hasTable(table)) ? { scan: (columns) => scanner.scan(table, columns) } : undefined)
+    return await work((await scanner.hasTable(table)) ? copy : undefined)
   } finally {
     await scanner.close()
   }
@@ -168,8 +172,10 @@ function printOutcome({
   isPartial,
   changingCount,
   skippedColumns = [],
+  missingColumns = [],
 }: Outcome): void {
-  const agreement = skippedColumns.length === 0 ? 'equal' : 'compared only in part'
+  const agreement =
+    missingColumns.length > 0 ? 'the columns differ' : skippedColumns.length === 0 ? 'equal' : 'compared only in part'
   const count = differences.length === 0 ? agreement : `${isPartial ? 'at least ' : ''}${differences.length} differ`
   const lines = [
     rowCount === undefined ? `${table}: not compared` : `${table}: ${rowCount} rows, ${count}`,
@@ -177,6 +183,7 @@ function printOutcome({
       .slice(0, SHOWN_MAX)
       .map(({ kind, key, columns }) => `  ${kind.padEnd(7)}  ${key}${columns ? ` (in ${columns.join(', ')})` : ''}`),
     ...(differences.length > SHOWN_MAX ? ['  -o json lists more'] : []),
+    ...(missingColumns.length > 0 ? [`  the copy lacks these columns: ${missingColumns.join(', ')}`] : []),
     ...(changingCount ? [`  ${changingCount} rows changed too often to be compared`] : []),
     ...(skippedColumns.length > 0 ? [`  not compared because of their types: ${skippedColumns.join(', ')}`] : []),
     ...(problem === undefined ? [] : [`  ${problem}`]),

@@ -5,13 +5,15 @@ import { loadSyncCodecs } from '@ottla/protocol/compression'
 import type { TableName } from '../catalog/catalog.ts'
 import { openWarehouse } from '../catalog/open-warehouse.ts'
 import { type Cell, parsePrimitive, type Row } from '../format/cells.ts'
-import { currentSchemaOf, headOf, type IcebergType } from '../format/metadata.ts'
+import { currentSchemaOf, headOf, type IcebergType, type TableMetadata } from '../format/metadata.ts'
 import { PermanentError } from '../format/permanent-error.ts'
 import { ManifestReader } from './live-files.ts'
 import { SnapshotFiles } from './position-deletes.ts'
 
 export interface TableScanner {
   hasTable(name: TableName): Promise<boolean>
+  /** Returns those of these columns that the table lacks. */
+  findMissing(name: TableName, columns: readonly string[]): Promise<string[]>
   /** Reads these columns from the latest snapshot. One that the table lacks is null. */
   scan(name: TableName, columns: readonly string[]): AsyncGenerator<unknown[][]>
   close(): void | Promise<void>
@@ -29,16 +31,14 @@ export async function openTableScanner(
   return {
     close,
     hasTable: async (name) => (await catalog.loadTable(name)) !== undefined,
+    async findMissing(name, columns) {
+      const metadata = (await catalog.loadTable(name))?.metadata
+      return columns.filter((column) => metadata === undefined || findColumn(metadata, column) === undefined)
+    },
     async *scan(name, columns) {
       const metadata = (await catalog.loadTable(name))?.metadata
       if (metadata === undefined) return
-      const all = currentSchemaOf(metadata).fields
-      // The sink appends an underscore to the names that Iceberg reserves.
-      const wanted = columns.map(
-        (column) =>
-          all.find((field) => field.name === column) ??
-          all.find((field) => column[0] === '_' && field.name === `${column}_`),
-      )
+      const wanted = columns.map((column) => findColumn(metadata, column))
       const fields = wanted.filter((field) => field !== undefined)
       const readers = wanted.map((field) => {
         const [index, convert] = field === undefined ? [] : [fields.indexOf(field), converterFor(field.type)]
@@ -55,6 +55,14 @@ export async function openTableScanner(
       }
     },
   }
+}
+
+function findColumn(metadata: TableMetadata, column: string) {
+  const { fields } = currentSchemaOf(metadata)
+  // The sink appends an underscore to the names that Iceberg reserves.
+  return (
+    fields.find(({ name }) => name === column) ?? fields.find(({ name }) => column[0] === '_' && name === `${column}_`)
+  )
 }
 
 /** Decimals, dates and times become strings, and structs and maps become objects. */

@@ -7,6 +7,8 @@ export type Scan = () => AsyncIterable<readonly RawRow[]>
 
 /** A table of the target. */
 export interface Copy {
+  /** Returns those of these columns that the table lacks. */
+  findMissing?(columns: readonly string[]): Promise<string[]>
   /** Reads these columns. One that the table lacks is null. */
   scan(columns: readonly string[]): ReturnType<Scan>
 }
@@ -19,6 +21,7 @@ export async function openCopy(connection: Connection, dialect: Dialect, name: s
   if (columns === undefined) return undefined
   const find = (wanted: string) => columns.find((column) => column.name === dialect.storedName(wanted, true))
   return {
+    findMissing: async (wanted) => wanted.filter((column) => find(column) === undefined),
     scan: (wanted) => scanTable(connection, dialect, dialect.quote(name), wanted.map(find)),
   }
 }

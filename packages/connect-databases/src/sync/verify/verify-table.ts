@@ -9,6 +9,8 @@ import { type Copy, scanTable } from './row-readers.ts'
 export interface Verified extends Compared {
   /** The columns whose types cannot be compared. */
   readonly skippedColumns: readonly string[]
+  /** The compared columns that the copy lacks. If the source has only nulls in them, no row differs. */
+  readonly missingColumns: readonly string[]
 }
 
 export interface Verification extends Pick<Comparison, 'catchUp' | 'onRows'> {
@@ -35,5 +37,9 @@ export async function verifyTable({ from, connection, table, copy, ...rest }: Ve
     source: () => scanTable(connection, from.dialect, relation, compared),
     copy: () => copy.scan(names),
   })
-  return { ...result, skippedColumns: all.map(({ name }) => name).filter((name) => !names.includes(name)) }
+  return {
+    ...result,
+    skippedColumns: all.map(({ name }) => name).filter((name) => !names.includes(name)),
+    missingColumns: (await copy.findMissing?.(names)) ?? [],
+  }
 }
