@@ -1,4 +1,4 @@
-import { type Client, isRetriableError } from '@ottla/client'
+import { type Client, isRetriableError, succeeded } from '@ottla/client'
 import { toRetriableIfFenced } from '@ottla/client/parts'
 import { KafkaError } from '@ottla/protocol'
 import { StreamsError } from '../errors.ts'
@@ -28,11 +28,7 @@ async function makeTopics(
 ): Promise<void> {
   for (const { name, partitions } of topics) {
     const found = existing.get(name)
-    if (found === undefined || found === partitions) continue
-    throw new StreamsError(
-      'topology',
-      `the internal topic ${name} has ${found} partitions, but the application needs ${partitions}: reset the application to start over (ottla streams reset, or reset() of KafkaStreams). If a source has gained partitions, a key's old and new records are in different ones, so first add repartition() before the store`,
-    )
+    if (found !== undefined && found !== partitions) throw partitionCountError(name, found, partitions)
   }
   const missing = topics.filter(({ name }) => !existing.has(name))
   if (missing.length === 0) return
@@ -51,6 +47,34 @@ async function makeTopics(
       cause: error,
     })
   }
+}
+
+/**
+ * Throws if an input of these tasks has more partitions than their changelogs, so that keys have moved away from their
+ * state. The next rebalance would fail too, but it waits for a metadata refresh, while producers move the keys at once.
+ */
+export async function checkInputPartitions({ client, planner }: Instance, tasks: readonly TaskPlan[]): Promise<void> {
+  const changelogByInput = new Map<string, string>()
+  for (const { inputs, changelogs } of tasks) {
+    const changelog = changelogs.find(({ isSource }) => !isSource)
+    if (changelog === undefined) continue
+    for (const { topic } of inputs)
+      if (!planner.sources.isRepartition(topic)) changelogByInput.set(topic, changelog.topic)
+  }
+  if (changelogByInput.size === 0) return
+  const topics = succeeded(await client.admin.topics.describe([...new Set([...changelogByInput].flat())]))
+  const counts = new Map(topics.map(({ topic, partitions }) => [topic, partitions.length]))
+  for (const [input, changelog] of changelogByInput) {
+    const [needed, found] = [counts.get(input)!, counts.get(changelog)!]
+    if (needed > found) throw partitionCountError(changelog, found, needed)
+  }
+}
+
+function partitionCountError(name: string, found: number, partitions: number): StreamsError {
+  return new StreamsError(
+    'topology',
+    `the internal topic ${name} has ${found} partitions, but the application needs ${partitions}: reset the application to start over (ottla streams reset, or reset() of KafkaStreams). If a source has gained partitions, a key's old and new records are in different ones, so first add repartition() before the store`,
+  )
 }
 
 /** An unnamed store is numbered by its place in the topology, so adding a step before it gives it a new, empty changelog. */

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { QueryableStoreTypes, StreamsBuilder } from '../index.ts'
-import { Scene, text } from '../testing/scene.ts'
+import { concatenation, Scene, text } from '../testing/scene.ts'
 
 describe('after a topic has gained partitions', { tags: 'slow' }, () => {
   test.for(['running', 'restored'])('a %s global table has the latest row of each key', (state) =>
@@ -20,6 +20,41 @@ describe('after a topic has gained partitions', { tags: 'slow' }, () => {
       expect([rows.get('a'), rows.get('b')]).toEqual(['new', 'new'])
     }, 2),
   )
+
+  test.for(['classic', 'streams'] as const)(
+    'a safe %s group fails before it commits a result for a moved key',
+    (groupProtocol) =>
+      Scene.run(async (scene) => {
+        const app = await scene.start('one', concatenation(), { defaults: 'safe-v1', groupProtocol })
+        await scene.write('in', 'a')
+        await scene.expectRecords('out', ['a'])
+        await scene.client.admin.topics.createPartitions([{ topic: 'in', count: 3 }])
+        await scene.client.produce('in', [{ key: 'k', value: 'b', partition: 1 }])
+        await scene.world.sleep(30_000)
+        expect(await scene.read('out')).toEqual(['a'])
+        expect(String(app.failure)).toMatch(/has 2 partitions, but the application needs 3.*repartition\(\)/)
+      }, 2),
+  )
+
+  test('a safe application that repartitions its input keeps the state of a moved key', () =>
+    Scene.run(async (scene) => {
+      const builder = new StreamsBuilder({ defaults: text })
+      builder
+        .stream('in')
+        .repartition({ name: 'by-key' })
+        .groupByKey()
+        .reduce((before, value) => before + value, { store: 'all' })
+        .toStream()
+        .to('out')
+      await scene.start('one', builder.build(), { defaults: 'safe-v1' })
+      await scene.write('in', 'a')
+      await scene.expectRecords('out', ['a'])
+      await scene.client.admin.topics.createPartitions([{ topic: 'in', count: 3 }])
+      await scene.client.produce('in', [{ key: 'k', value: 'b', partition: 1 }])
+      await scene.expectRecords('out', ['a', 'ab'])
+      await scene.client.produce('in', [{ key: 'k', value: 'c', partition: 2 }])
+      await scene.expectRecords('out', ['a', 'ab', 'abc'])
+    }, 2))
 
   test('an idle thread reads their first records in spite of a reset to latest', () =>
     Scene.run(async (scene) => {

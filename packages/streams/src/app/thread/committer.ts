@@ -6,6 +6,7 @@ import { findExpired, purgeExpired } from '../changelog-expiry.ts'
 import { adjustCompactionLag } from '../compaction-lag.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
 import type { Instance } from '../instance.ts'
+import { checkInputPartitions } from '../internal-topics.ts'
 import type { LocalTask } from '../tasks/local-task.ts'
 import type { Output } from './output.ts'
 
@@ -86,7 +87,7 @@ export class Committer {
   async #commitChanged(tasks: readonly LocalTask[], output: Output): Promise<boolean> {
     const byTask = tasks.map(({ input }) => input!.offsets())
     const offsets = byTask.flat()
-    await output.settle()
+    await Promise.all([output.settle(), this.#checkInputs(tasks)])
     assert(output.isSettled, 'a commit would cover results that the brokers have not acknowledged')
     if (!(await this.#commitOffsets(offsets, output))) return false
     for (const [index, task] of tasks.entries()) task.markCommitted(byTask[index]!, (one) => output.writtenEndOf(one))
@@ -95,6 +96,16 @@ export class Committer {
     }
     await output.begin()
     return true
+  }
+
+  /** Only a transaction can take back the results of a moved key. */
+  async #checkInputs(tasks: readonly LocalTask[]): Promise<void> {
+    const { isExactlyOnce, taskOnGap } = this.#instance.settings
+    if (isExactlyOnce && taskOnGap === 'stop')
+      await checkInputPartitions(
+        this.#instance,
+        tasks.map(({ assigned }) => assigned.plan),
+      )
   }
 
   async #commitOffsets(offsets: readonly InputOffset[], { producer }: Output): Promise<boolean> {
