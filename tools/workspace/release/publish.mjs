@@ -14,6 +14,9 @@ import { findRepository } from './repository.mjs'
 import { checkTarballs, pack, tarballPath } from './tarballs.mjs'
 import { findVersionProblems, pendingChangesets, releaseVersion } from './versions.mjs'
 
+/** pnpm passes these to its scripts, and npm would warn of each for every package. */
+const PNPM_SETTING = /^npm_config_(catalog|overrides|verify_deps_before_run|npm_globalconfig|_jsr_registry)$/
+
 await runCommand(async (args) => {
   const options = readPublishOptions(args)
   const problems = [
@@ -64,8 +67,11 @@ async function publish({ name, version }, tarball, { registry, tag, isDryRun }) 
   if (listVersions(name, registry).includes(version)) return 'already published'
   if (isDryRun) return 'would publish'
   const flags = [`--tag=${tag}`, '--access=public', '--dry-run=false', '--loglevel=warn']
+  const env = Object.fromEntries(Object.entries(process.env).filter(([key]) => !PNPM_SETTING.test(key)))
   // npm keeps the terminal, so that it can ask for a one-time password.
-  return (await run('npm', ['publish', tarball, ...registryFlags(registry), ...flags])) === 0 ? 'published' : 'failed'
+  return (await run('npm', ['publish', tarball, ...registryFlags(registry), ...flags], { env })) === 0
+    ? 'published'
+    : 'failed'
 }
 
 function describeInterruption(packages, index) {

@@ -49,5 +49,12 @@ export function linkToRepository(unpacked, { folder }, { url, webUrl }, commit =
       ? whole
       : `${image ?? ''}](${webUrl}/${image ? 'raw' : 'blob'}/${commit}/${posix.join(directory, target)}`,
   )
-  writeFileSync(readme, linked)
+  writeFileSync(readme, installByName(linked))
+}
+
+/** A reader of the registry's page has no clone. */
+function installByName(readme) {
+  return readme
+    .replace(/node \/path\/to\/clone\/tools\/workspace\/add\.mjs((?: [\w@/-]+)+)(?: +#.*)?/g, 'npm install$1')
+    .replace(/pnpm pack && (npm install --global) \.\/([\w-]+)-\*\.tgz/g, '$1 $2')
 }

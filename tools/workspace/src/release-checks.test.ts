@@ -168,6 +168,20 @@ test("a README's relative links lead to the packed commit, and its code stays as
   )
 })
 
+test.each([
+  ['apps/broker', 'npm install --global ottla-broker\n'],
+  ['packages/serdes', '`npm install @ottla/serdes`'],
+  ['packages/testing', 'npm install --save-dev @ottla/testing\n'],
+])('the packed README of %s installs it by name', async (member, command) => {
+  const folder = createFolder({
+    'package.json': cli,
+    'README.md': readFileSync(join(import.meta.dirname, '../../..', member, 'README.md'), 'utf8'),
+  })
+  const { linkToRepository } = await load('repository.mjs')
+  linkToRepository(folder, { folder: member }, ON_GITHUB, 'abc')
+  expect(readFileSync(join(folder, 'README.md'), 'utf8')).toContain(command)
+})
+
 test('the CLI, the client, the drop-in and the test broker are published first, within 25 packages', async () => {
   const { allPackages, withDependencies } = await load('packages.mjs')
   const first = withDependencies(['@ottla/cli', '@ottla/client', '@ottla/kafkajs', '@ottla/testing'])

@@ -172,6 +172,7 @@ test('every package names its repository, and the links of its README lead to fi
     expect(repository.url).toBe('git+https://git.example/team/ottla.git')
     expect(readManifest(join(root, repository.directory)).name).toBe(name)
     const { readme } = (await (await fetch(`${registry.url}${name}`)).json()) as { readme: string }
+    expect(readme, name).not.toMatch(/path\/to\/clone|pnpm pack &&|not on npm/)
     links.push(...(readme.replace(/```.*?```/gs, '').match(/(?<=\]\()[^)#]+/g) ?? []))
   }
   expect(links.filter((link) => !URL.canParse(link))).toEqual([])
