@@ -117,3 +117,24 @@ test.for([
     expect(scene.warnings.filter((line) => line.startsWith('TOPIC_RECREATED'))).toHaveLength(1)
   }),
 )
+
+test.for([5000, 200_000])(
+  'the check of the partition counts outlasts an outage of %i ms',
+  { tags: 'slow' },
+  (outageMs) =>
+    Scene.run(async (scene) => {
+      let stopping: Promise<void> | undefined
+      // The cache passes the result on when the commit begins, right before the check.
+      const topology = concatenation(() => {
+        stopping ??= scene.broker.stop()
+        return stopping
+      })
+      const app = await scene.start('one', topology, { defaults: 'safe-v1' })
+      await scene.write('in', 'a')
+      await scene.until(() => stopping !== undefined)
+      await scene.world.sleep(outageMs)
+      await scene.broker.start()
+      await scene.expectRecords('out', ['a'])
+      expect(app.failure).toBeUndefined()
+    }),
+)
