@@ -43,7 +43,7 @@ describe('after a topic has gained partitions', { tags: 'slow' }, () => {
         .stream('in')
         .repartition({ name: 'by-key' })
         .groupByKey()
-        .reduce((before, value) => before + value, { store: 'all' })
+        .reduce((before, value) => `${before}${value}`, { store: 'all' })
         .toStream()
         .to('out')
       await scene.start('one', builder.build(), { defaults: 'safe-v1' })
