@@ -4,6 +4,9 @@ import type { SeededRandom, World } from '@ottla/platform/simulated'
 import type { ReaderPlan } from './consumers-plan.ts'
 import type { ReadingBook, ReadingLife } from './reading-book.ts'
 
+/** `outlived` collects the partitions that the consumer has lost during the record's batch, even if they return. */
+type Handler = (record: ConsumedRecord, outlived?: Set<number>) => Promise<void>
+
 export interface GroupReaderOptions {
   readonly world: World
   readonly name: string
@@ -60,13 +63,16 @@ export class GroupReader {
       onRevoked: leaves,
       onLost: leaves,
     }) as Consumer
-    const handle = async ({ partition, offset }: ConsumedRecord): Promise<void> => {
+    const handle: Handler = async ({ partition, offset }, outlived) => {
       if (isOver) return
       book.begin(life, partition, offset, plan.way !== 'run by key')
       // An application finishes its batch after the partition is lost, and may get those records again later.
-      const hasOutlived = plan.way === 'batches' && !life.owns(partition)
-      noteSituation('batch-outlives-its-partition', hasOutlived)
-      if (hasOutlived) book.forgetPartition(life, partition)
+      if (!life.owns(partition)) outlived?.add(partition)
+      if (outlived?.has(partition)) {
+        noteSituation('batch-outlives-its-partition')
+        noteSituation('lost-partition-returns-during-batch', life.owns(partition))
+        book.forgetPartition(life, partition)
+      }
       const [least, most] = plan.workMs
       if (most > 0) await world.sleep(this.#random.between([least, most]))
       const isFailing = this.#failuresLeft > 0 && this.#random.chance(plan.failureProbability)
@@ -100,11 +106,17 @@ export class GroupReader {
     if (failure !== undefined && !(failure instanceof Failure)) throw failure
   }
 
-  async #read(consumer: Consumer, handle: (record: ConsumedRecord) => Promise<void>): Promise<void> {
+  async #read(consumer: Consumer, handle: Handler): Promise<void> {
     const { way, concurrency } = this.#options.plan
     if (way === 'loop') for await (const record of consumer) await handle(record)
     else if (way === 'batches') {
-      for await (const batch of consumer.batches()) for (const record of batch) await handle(record)
-    } else await consumer.run({ eachRecord: handle, concurrency, by: way === 'run' ? 'partition' : 'key' })
+      for await (const batch of consumer.batches()) {
+        const outlived = new Set<number>()
+        for (const record of batch) await handle(record, outlived)
+      }
+    } else {
+      const by = way === 'run' ? 'partition' : 'key'
+      await consumer.run({ eachRecord: (record) => handle(record), concurrency, by })
+    }
   }
 }
