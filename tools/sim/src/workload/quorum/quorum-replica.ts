@@ -69,6 +69,10 @@ export class QuorumReplica implements QuorumPeer {
     return this.#leadingEpoch !== undefined
   }
 
+  get epoch(): number {
+    return this.#driver?.state.epoch ?? -1
+  }
+
   /** The voter set as this node knows it. */
   get voters(): readonly Voter[] {
     return this.#driver?.voters ?? []

@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { addRaftVoterApi, removeRaftVoterApi } from '@ottla/protocol/messages'
 import { demand } from '../../checkers/violation.ts'
@@ -13,6 +14,8 @@ export class QuorumStory {
   readonly #stage: QuorumStage
   readonly #random: SeededRandom
   #changeCount = 0
+  /** The nodes whose removal the operator has requested at some time. */
+  readonly #removedIds = new Set<number>()
 
   constructor(stage: QuorumStage) {
     this.#stage = stage
@@ -110,7 +113,9 @@ export class QuorumStory {
     if (leader === undefined) return
     const { id: voterId, directoryId: voterDirectoryId, endpoints } = this.#random.pick(replicas).asVoter
     const voter = { clusterId: null, voterId, voterDirectoryId }
-    const answering = leader.voters.some(({ id }) => id === voterId)
+    const isVoter = leader.voters.some(({ id }) => id === voterId)
+    if (isVoter) this.#removedIds.add(voterId)
+    const answering = isVoter
       ? leader.answer(removeRaftVoterApi, voter)
       : leader.answer(addRaftVoterApi, {
           ...voter,
@@ -159,10 +164,25 @@ export class QuorumStory {
       if (reached === replicas.length * targetOffset) return
       if (reached > progress) endMs = world.nowMs + PEACE_MS
       progress = reached
+      const lagging = replicas.filter(({ heardOffset }) => heardOffset < targetOffset)
+      if (world.nowMs >= endMs && lagging.every((replica) => this.#isStranded(replica))) {
+        noteSituation('removed-voter-is-in-a-later-epoch')
+        return
+      }
       demand(world.nowMs < endMs, () => {
         const states = replicas.map((replica) => replica.describe())
         return `${PEACE_MS} ms without faults and without progress up to ${targetOffset}:\n${states.join('\n')}`
       })
     }
+  }
+
+  /**
+   * Without pre-vote, a voter that has missed its removal raises the epochs of other removed voters. The leader ignores
+   * the epoch in a fetch, so these nodes cannot follow it again.
+   */
+  #isStranded({ id, epoch }: QuorumReplica): boolean {
+    const { plan, leader } = this.#stage
+    if (plan.oldNodeIds.length === 0 || leader === undefined || !this.#removedIds.has(id)) return false
+    return epoch > leader.epoch && !leader.voters.some((voter) => voter.id === id)
   }
 }
