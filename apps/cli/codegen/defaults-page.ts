@@ -12,7 +12,7 @@ import {
   nullDefaults,
   taskDefaults,
 } from '@ottla/connect/internal/defaults'
-import type { DefaultsTables } from '@ottla/platform/internal/defaults'
+import { type DefaultsTables, defaultsNames, listSafeNames } from '@ottla/platform/internal/defaults'
 import { serdeDefaults } from '@ottla/serdes/internal/defaults'
 import { sqlDefaults } from '@ottla/sql/internal/defaults'
 import { streamsDefaults } from '@ottla/streams/internal/defaults'
@@ -45,22 +45,25 @@ const sections: Record<string, Record<string, DefaultsTables>> = {
   SQL: { Queries: sqlDefaults },
 }
 
-/** Renders the values of `safe-v1` from the tables of all packages. */
+/** Renders the safe defaults from the tables of all packages. */
 export function defaultsPage(): string {
   const rowsOf = ([owner, tables]: [string, DefaultsTables]) =>
-    Object.entries(tables['safe-v1'] ?? {}).map(([name, { value, risk, unless }], index) => [
-      index === 0 ? owner : '',
-      `\`${name}\``,
-      `\`${value}\`${unless ? `, unless \`${unless}\` is set` : ''}`,
-      risk,
-    ])
+    listSafeNames(defaultsNames.at(-1))
+      .flatMap((since) => Object.entries(tables[since] ?? {}).map(([name, entry]) => ({ since, name, ...entry })))
+      .map(({ since, name, value, risk, unless }, index) => [
+        index === 0 ? owner : '',
+        `\`${name}\``,
+        `\`${since}\``,
+        `\`${value}\`${unless ? `, unless \`${unless}\` is set` : ''}`,
+        risk,
+      ])
   const parts = [
     "<!-- Generated from the packages' tables of defaults; do not edit. -->",
-    '# The values of safe-v1',
-    '[Safe defaults](../safe-defaults.md) shows how to select them. Some equal the ordinary default. They are listed so that another value is reported.',
+    '# The values of the safe defaults',
+    '[Safe defaults](../safe-defaults.md) shows how to select them. `safe-v2` also has those of `safe-v1`. Some equal the ordinary default. They are listed so that another value is reported.',
     ...Object.entries(sections).flatMap(([title, owners]) => [
       `## ${title}`,
-      table(['Of', 'Setting', 'Value', 'With another value'], Object.entries(owners).flatMap(rowsOf)),
+      table(['Of', 'Setting', 'Since', 'Value', 'With another value'], Object.entries(owners).flatMap(rowsOf)),
     ]),
   ]
   return `${parts.join('\n\n')}\n`

@@ -57,10 +57,10 @@ export interface ClientOptions extends OptionsOf<typeof settings> {
   /** Kafka's name for `bootstrapServers`. */
   readonly 'bootstrap.servers'?: string | readonly string[] | undefined
   /**
-   * The table of default values for this client, its producers and its consumers. With `safe-v1`, no record is skipped or
-   * changed unless it is set aside. An explicit option wins.
+   * The table of default values for this client, its producers and its consumers. With `safe-v1` or `safe-v2`, no record is
+   * skipped or changed unless it is set aside. An explicit option wins.
    */
-  readonly defaults?: 'compatible' | 'safe-v1' | undefined
+  readonly defaults?: 'compatible' | 'safe-v1' | 'safe-v2' | undefined
   /** An alias of `socketConnectionSetupTimeoutMs`. */
   readonly connectTimeoutMs?: number | undefined
   /** How long admin calls, `produce` and `read` keep retrying after retriable errors. Defaults to 30 seconds. */

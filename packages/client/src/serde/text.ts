@@ -50,7 +50,7 @@ export interface JsonOptions {
    */
   readonly strict?: boolean
   /** The table of default values. */
-  readonly defaults?: 'compatible' | 'safe-v1' | undefined
+  readonly defaults?: 'compatible' | 'safe-v1' | 'safe-v2' | undefined
 }
 
 export const jsonDefaults: DefaultsTables = {

@@ -14,6 +14,13 @@ it('has other values only if a table is selected', () => {
   expect(defaultValues(tables, undefined)).toEqual({})
 })
 
+it('extends safe-v1 with safe-v2, and leaves safe-v1 as it is', () => {
+  const both = { ...tables, 'safe-v2': { 'exact.values': { value: 'all', risk: '' }, late: { value: 1, risk: '' } } }
+  expect(defaultValues(both, 'safe-v2')).toEqual({ 'auto.offset.reset': 'earliest', 'exact.values': 'all', late: 1 })
+  expect(defaultValues(both, 'safe-v1')).toEqual(defaultValues(tables, 'safe-v1'))
+  expect(defaultValues(tables, 'safe-v2')).toEqual(defaultValues(tables, 'safe-v1'))
+})
+
 it('reads a name in any letter case, and knows no others', () => {
   expect([' Safe-V1 ', 'safe', 'constructor'].map(parseDefaultsName)).toEqual(['safe-v1', undefined, undefined])
 })

@@ -3,8 +3,11 @@
  * settings. Other code reads only those settings, and never the table's name.
  */
 
-/** `compatible` selects no table: each setting has its own default, which is that of Kafka or of the replaced program. */
-export const defaultsNames = ['compatible', 'safe-v1'] as const
+/**
+ * `compatible` selects no table: each setting has its own default, which is that of Kafka or of the replaced program.
+ * Each later name extends the one before it, so its table lists only what it adds or changes.
+ */
+export const defaultsNames = ['compatible', 'safe-v1', 'safe-v2'] as const
 
 export type DefaultsName = (typeof defaultsNames)[number]
 
@@ -32,11 +35,17 @@ export interface Weakening {
 }
 
 export const DEFAULTS_TEXT =
-  'The table of default values. With `safe-v1`, no record is skipped or changed, and no state counts one twice, unless the part stops or sets the record aside. An explicit setting wins.'
+  'The table of default values. With `safe-v1` or `safe-v2`, no record is skipped or changed, and no state counts one twice, unless the part stops or sets the record aside. An explicit setting wins.'
 
 /** Returns the name that a setting's value stands for, or undefined if it is unknown. */
 export function parseDefaultsName(input: unknown): DefaultsName | undefined {
   return defaultsNames.find((name) => name === normalize(input))
+}
+
+/** Returns the names whose tables apply, oldest first. */
+export function listSafeNames(name: DefaultsName | undefined): Exclude<DefaultsName, 'compatible'>[] {
+  const [, ...safeNames] = defaultsNames
+  return safeNames.slice(0, defaultsNames.indexOf(name ?? 'compatible'))
 }
 
 /** Returns the explicit value of a setting, or undefined if it has none. */
@@ -47,7 +56,7 @@ export function selectDefaults(
   name: DefaultsName | undefined,
   read?: ReadSetting,
 ): DefaultsTable {
-  const table = (name === undefined || name === 'compatible' ? undefined : tables?.[name]) ?? {}
+  const table: DefaultsTable = Object.assign({}, ...listSafeNames(name).map((one) => tables?.[one]))
   return Object.fromEntries(
     Object.entries(table).filter(([, { unless }]) => !unless || normalize(read?.(unless) ?? '') === ''),
   )

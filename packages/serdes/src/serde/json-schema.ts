@@ -60,7 +60,7 @@ type InputOf<S extends SchemaSource> = NonNullable<S['~standard']['types']>['inp
 export function jsonSchema<Input, Output>(
   options: Omit<JsonSchemaOptions, 'schema'> & { readonly schema: StandardSchema<Input, Output> } & (
       | { readonly usesValidator: true }
-      | { readonly defaults: 'safe-v1'; readonly usesValidator?: true }
+      | { readonly defaults: 'safe-v1' | 'safe-v2'; readonly usesValidator?: true }
     ),
 ): ValidatedSerde<Input, Output>
 export function jsonSchema<S extends SchemaSource>(

@@ -9,8 +9,8 @@ import type { SubjectOptions } from './subject-names.ts'
 /** Options common to the Avro, Protobuf and JSON Schema serdes. */
 export interface SerdeOptions extends SubjectOptions {
   readonly registry: RegistryClient
-  /** The table of default values. With `safe-v1`, no value is changed without an error. An explicit option wins. */
-  readonly defaults?: 'compatible' | 'safe-v1' | undefined
+  /** The table of default values. With a safe one, no value is changed without an error. An explicit option wins. */
+  readonly defaults?: 'compatible' | 'safe-v1' | 'safe-v2' | undefined
   /**
    * Whether to register the schema if the subject does not have it. The default is true, unless `useLatest`,
    * `latestWith`, `schemaId` or `schemaGuid` selects the schema.

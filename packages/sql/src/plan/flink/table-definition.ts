@@ -1,3 +1,4 @@
+import { listSafeNames, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { DEFAULTS_SETTING } from '../../catalog/command.ts'
 import type { Column, Declaration, DeclaredColumn, Source } from '../../catalog/source.ts'
 import { recordPartOf } from '../../catalog/source.ts'
@@ -57,7 +58,8 @@ export function defineTable(
   const options = new TableOptions(table.options, position)
   const connector = options.choice('connector', ['kafka', 'upsert-kafka'])
   // A headless server declares its tables at each start, and its queries may have state from the earlier rules.
-  const hasFlinkRules = context.tolerate === undefined || context.settings[DEFAULTS_SETTING] === 'safe-v1'
+  const isSafe = listSafeNames(parseDefaultsName(context.settings[DEFAULTS_SETTING])).length > 0
+  const hasFlinkRules = context.tolerate === undefined || isSafe
   const json = { name: 'JSON', isWrapped: true, times: 'SQL', badFields: hasFlinkRules ? 'fail' : undefined } as const
   const valueFormat: Format =
     options.format('value.format', hasFlinkRules, table.primaryKey) ??
