@@ -242,6 +242,106 @@ describe.skipIf(isMissing('PostgreSQL') || isMissing('SQLite'))(
       await expectCopy('p')
     })
 
+    describe('after a change that comes and goes between two checks of the catalog', () => {
+      const PARTITIONS = `DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY, b int) PARTITION BY RANGE (id);
+        CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (10); INSERT INTO t VALUES (1, 1), (2, 2)`
+      const ATTACH = 'ALTER TABLE t ATTACH PARTITION high FOR VALUES FROM (10) TO (20)'
+      const rename = (from: string, to: string) => `ALTER TYPE mood RENAME VALUE '${from}' TO '${to}'`
+      const SWAP = `${rename('up', 'x')}; ${rename('down', 'up')}; ${rename('x', 'down')}`
+
+      it.each<[name: string, setUp: string, migration: string, other?: string]>([
+        [
+          'a dropped key',
+          'ALTER TABLE t REPLICA IDENTITY FULL',
+          'ALTER TABLE t DROP CONSTRAINT t_pkey; UPDATE t SET id = id + 1; ALTER TABLE t ADD PRIMARY KEY (id)',
+        ],
+        [
+          'another replica identity',
+          'ALTER TABLE t ALTER b SET NOT NULL; CREATE UNIQUE INDEX by_b ON t (b)',
+          'ALTER TABLE t REPLICA IDENTITY USING INDEX by_b; UPDATE t SET id = id + 10; ALTER TABLE t REPLICA IDENTITY DEFAULT',
+        ],
+        ['another name', '', 'ALTER TABLE t RENAME TO u; UPDATE u SET b = 0; ALTER TABLE u RENAME TO t'],
+        [
+          'a name that is excluded',
+          '',
+          'ALTER TABLE t RENAME TO hidden; DELETE FROM hidden WHERE id = 1; ALTER TABLE hidden RENAME TO t',
+        ],
+        [
+          'a truncation under another name',
+          '',
+          'ALTER TABLE t RENAME TO u; TRUNCATE u; ALTER TABLE u RENAME TO t; INSERT INTO t VALUES (7)',
+        ],
+        [
+          'a publication without deletes',
+          '',
+          `ALTER PUBLICATION $p SET (publish = 'insert'); DELETE FROM t WHERE id = 1;
+            ALTER PUBLICATION $p SET (publish = 'insert, update, delete, truncate')`,
+        ],
+        [
+          'swapped labels',
+          `CREATE TYPE mood AS ENUM ('up', 'down'); ALTER TABLE t ADD m mood DEFAULT 'up'`,
+          `${SWAP}; UPDATE t SET b = 0; ${SWAP}`,
+        ],
+        [
+          'an added attribute',
+          `CREATE TYPE pair AS (x int, y int); ALTER TABLE t ADD p pair; UPDATE t SET p = (1, 2)`,
+          'ALTER TYPE pair ADD ATTRIBUTE z int; UPDATE t SET b = 0; ALTER TYPE pair DROP ATTRIBUTE z',
+        ],
+        [
+          'a detached partition',
+          PARTITIONS,
+          'ALTER TABLE t DETACH PARTITION low; UPDATE low SET b = 0; ALTER TABLE t ATTACH PARTITION low FOR VALUES FROM (0) TO (10)',
+        ],
+        [
+          'a new partition',
+          PARTITIONS,
+          `CREATE TABLE high (LIKE t); ${ATTACH}; INSERT INTO t VALUES (11, 1); DROP TABLE high; UPDATE t SET b = 0`,
+        ],
+        [
+          'a time as a partition',
+          `${PARTITIONS}; CREATE TABLE high (id int PRIMARY KEY, b int); INSERT INTO high VALUES (11, 1)`,
+          `${ATTACH}; UPDATE t SET b = 0; ALTER TABLE t DETACH PARTITION high`,
+          'high',
+        ],
+      ])('is right after %s', async (_name, setUp, migration, other = 't') => {
+        await sql(`${setUp}; CREATE TABLE last (id int PRIMARY KEY)`)
+        await start({ ...EXACT, 'table.exclude.list': 'public.hidden' })
+        for (const table of ['t', other, 'last']) await expectCopy(table)
+        await sql(`${migration.replaceAll('$p', `copy_${count}`)}; INSERT INTO last VALUES (1)`)
+        for (const table of ['last', 't', other]) await expectCopy(table)
+      })
+
+      it('is right after a time as an unlogged table, in a publication of all tables', async () => {
+        await source.sql(`CREATE PUBLICATION copy_${count} FOR ALL TABLES WITH (publish_via_partition_root)`)
+        await start({ ...EXACT, 'publication.autocreate.mode': 'disabled' })
+        await expectCopy()
+        await sql('ALTER TABLE t SET UNLOGGED; UPDATE t SET b = 0; ALTER TABLE t SET LOGGED')
+        await expectCopy().finally(() => source.sql(`DROP PUBLICATION copy_${count}`))
+      })
+
+      it('reads nothing after the index of a key is rebuilt, or its column gets longer', async () => {
+        await sql('DROP TABLE t; CREATE TABLE t (id varchar(5) PRIMARY KEY)')
+        await start()
+        const migrations = ['REINDEX TABLE CONCURRENTLY t', 'ALTER TABLE t ALTER id TYPE varchar(9)', 'VACUUM FULL t']
+        for (const [id, migration] of ['', ...migrations].entries()) {
+          await sql(migration)
+          await sql(`INSERT INTO t VALUES ('${id}')`)
+          await expectCopy()
+          await scene.step()
+        }
+        expect(scene.countReads('t')).toBe(1)
+      })
+    })
+
+    it('polls a table that has an unlogged partition', async () => {
+      await sql(`CREATE TABLE p (id int PRIMARY KEY) PARTITION BY LIST (id);
+        CREATE UNLOGGED TABLE p1 PARTITION OF p DEFAULT; INSERT INTO p VALUES (1)`)
+      await start()
+      await expectCopy('p')
+      await source.sql('INSERT INTO p VALUES (2)')
+      await expectCopy('p')
+    })
+
     it.each(['knows', 'has not stored'])(
       'keeps a copy from a later table in another case, if the sink %s its owner',
       async (knowledge) => {

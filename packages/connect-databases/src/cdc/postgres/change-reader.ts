@@ -42,7 +42,11 @@ interface LoggedTable {
   readonly hasDeferrableKey: boolean
   /** Whether the relation is a partition that is captured under the name of its partitioned table. */
   readonly isPartition: boolean
-  /** With `copy.exact`: the table as the copies with this mark have it. */
+}
+
+interface CopiedRelation {
+  readonly relation: Relation
+  /** The table as the copies with this mark have it. */
   fitted?: Translation & { readonly mark: ReadMark | undefined; readonly target: LoggedTable }
 }
 
@@ -51,6 +55,13 @@ function movesPartialRow({ table, relation }: LoggedTable, { before, after }: Lo
   if (before === undefined || after === undefined || !after.includes(undefined)) return false
   const isMoved = table.key.indexes.some((at) => after[at] !== undefined && after[at] !== before[at])
   return isMoved && after.some((cell, at) => cell === undefined && !relation.columns[at]!.isIdentity)
+}
+
+function findDescribed<Table>(tables: ReadonlyMap<number, Table>, oid: number): Table {
+  const table = tables.get(oid)
+  if (table === undefined)
+    throw new ConnectError(`PostgreSQL has sent a change of table ${oid} without its description`)
+  return table
 }
 
 /** Converts replication messages to records with offsets, and skips those already written to Kafka. */
@@ -67,6 +78,10 @@ export class ChangeReader {
   readonly #reselectors: readonly Reselector[]
   /** The known tables, keyed by OID. The value is null for a table that is not captured. */
   readonly #tables = new Map<number, LoggedTable | null>()
+  /** With `copy.exact`, this takes the place of `#tables`. */
+  readonly #copiedRelations = new Map<number, CopiedRelation>()
+  /** The table of the Relation message since the last change. Before a change of another table, it is that one's partition. */
+  #describedOid: number | undefined
   #messages: readonly Message[] = []
   #next = 0
   #transaction: Transaction | undefined
@@ -154,11 +169,12 @@ export class ChangeReader {
       case 'm':
         return this.#addMessage(message, events)
       case 't':
+        if (this.copied !== undefined) return this.#truncateCopies(this.copied, message, events)
         return this.#addTruncations(message.oids, message.lsn, events)
       default: {
+        if (this.copied !== undefined) return this.#addCopied(this.copied, message, events)
         const logged = this.#tableOf(message.oid)
         if (logged === null) return
-        if (this.copied !== undefined) return this.#addCopied(this.copied, logged, message, events)
         return logged.isSignalTable
           ? this.#addSignal(logged, message, events)
           : this.#addChange(logged, message, events)
@@ -168,18 +184,24 @@ export class ChangeReader {
 
   async #addRelation(relation: Relation): Promise<void> {
     const { client, settings, tables } = this.#session
+    // An exact copy goes by the table's OID, whatever name it has for the moment.
+    if (this.copied !== undefined) {
+      this.#describedOid = relation.oid
+      return void this.#copiedRelations.set(relation.oid, { relation })
+    }
     const target = captureFilter(settings)(relation) ? relation : await findCapturedAncestor(client, settings, relation)
     if (target === undefined) return void this.#tables.set(relation.oid, null)
     const named = { ...relation, ...target }
-    const table = await tables.ofRelation(
-      named,
-      this.copied ? undefined : await this.#renames.findFormerNames(client, named),
-    )
+    const table = await tables.ofRelation(named, await this.#renames.findFormerNames(client, named))
+    this.#tables.set(relation.oid, await this.#describe(table, relation, target !== relation))
+  }
+
+  async #describe(table: CapturedTable, relation: Relation, isPartition = false): Promise<LoggedTable> {
+    const { tables } = this.#session
     const isSignalTable = this.signals.isSignalTable(table)
     // PostgreSQL cannot use a deferrable key as the replica identity, so it then logs the key only with the whole row.
     const hasDeferrableKey = !relation.hasDefaultIdentity && (await tables.hasDeferrableKey(relation.oid, table))
-    const isPartition = target !== relation
-    this.#tables.set(relation.oid, { table, relation, isSignalTable, hasDeferrableKey, isPartition })
+    return { table, relation, isSignalTable, hasDeferrableKey, isPartition }
   }
 
   #begin({ id, lsn, commitLsn, commitUs }: Extract<Message, { kind: 'begin' }>, events: ChangeEvent[]): void {
@@ -222,7 +244,6 @@ export class ChangeReader {
       oids.flatMap((oid) => this.#tableOf(oid) ?? []).map((logged) => [logged.table.name, logged]),
     )
     for (const { table, relation, isPartition } of truncated.values()) {
-      if (this.copied !== undefined && this.#findStreaming(this.copied, table) === undefined) continue
       this.signals.observe(table)
       const partitionOids =
         isPartition && !settings['skipped.operations'].includes('t')
@@ -251,20 +272,29 @@ export class ChangeReader {
     for (const event of this.signals.takeChunk(this.#positionInTransaction())) events.push(event)
   }
 
-  #findStreaming(copied: CopiedTables, { name }: CapturedTable) {
-    const { id, commitLsn } = this.#openTransaction
-    return copied.findStreaming(name, id, commitLsn)
+  async #truncateCopies(
+    copied: CopiedTables,
+    { oids, lsn }: Extract<Message, { kind: 't' }>,
+    events: ChangeEvent[],
+  ): Promise<void> {
+    const { tables, events: builder } = this.#session
+    this.#describedOid = undefined
+    for (const oid of oids) {
+      const state = copied.findStreaming(oid, this.#openTransaction)
+      if (state === undefined) continue
+      const table = await tables.ofRelation({ ...findDescribed(this.#copiedRelations, oid).relation, ...state.id })
+      this.#emit(builder.ofTruncation(table, this.#originOf(table, lsn)), lsn, events)
+    }
   }
 
   /** Adds a change for `copy.exact`, unless a read of its table includes it. An error stops only that table. */
-  #addCopied(
-    copied: CopiedTables,
-    logged: LoggedTable,
-    given: LoggedChange,
-    events: ChangeEvent[],
-  ): Promise<void> | void {
-    const state = this.#findStreaming(copied, logged.table)
+  #addCopied(copied: CopiedTables, given: LoggedChange, events: ChangeEvent[]): Promise<void> | void {
+    const described = this.#describedOid ?? given.oid
+    this.#describedOid = undefined
+    if (described !== given.oid) copied.notePartition(given.oid, described, this.#openTransaction)
+    const state = copied.findStreaming(given.oid, this.#openTransaction)
     if (state === undefined) return
+    const logged = findDescribed(this.#copiedRelations, given.oid)
     if (logged.fitted === undefined || logged.fitted.mark !== state.mark) return this.#fit(copied, logged, state)
     const { target, translate, lacksGenerated } = logged.fitted
     const { before, after } = given
@@ -294,12 +324,11 @@ export class ChangeReader {
   }
 
   /** Matches a relation with its table's copies. The change is then handled again, after any alteration that this finds. */
-  async #fit(copied: CopiedTables, logged: LoggedTable, state: CopyState<ReadMark>): Promise<void> {
+  async #fit(copied: CopiedTables, logged: CopiedRelation, state: CopyState<ReadMark>): Promise<void> {
     const translation = await copied.fitRelation(state, logged.relation, this.#openTransaction.commitLsn)
     if (translation === undefined) return
     const { relation } = translation
-    const { fitted: _, ...plain } = logged
-    const target = { ...plain, relation, table: await this.#session.tables.ofRelation(relation) }
+    const target = await this.#describe(await this.#session.tables.ofRelation(relation), relation)
     logged.fitted = { ...translation, mark: state.mark, target }
     this.#next -= 1
   }
@@ -423,10 +452,7 @@ export class ChangeReader {
   }
 
   #tableOf(oid: number): LoggedTable | null {
-    const table = this.#tables.get(oid)
-    if (table === undefined)
-      throw new ConnectError(`PostgreSQL has sent a change of table ${oid} without its description`)
-    return table
+    return findDescribed(this.#tables, oid)
   }
 
   #originOfChunk(table: TableId): Origin {

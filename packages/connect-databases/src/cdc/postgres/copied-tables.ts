@@ -33,6 +33,11 @@ import type { WalProbe } from './wal-probe.ts'
 
 export type PostgresCopies = TableCopies<string, ReadMark>
 
+interface LoggedTransaction {
+  readonly id: number
+  readonly commitLsn: number | bigint
+}
+
 const PUBLICATION = `SELECT pubinsert AND pubupdate AND pubdelete AND pubtruncate AND pubviaroot,
   floor(extract(epoch FROM now()) * 1000) FROM pg_publication WHERE pubname = $1`
 /** The types of the server and its extensions, with domains resolved. A varchar needs `copy.declared.types`, which follows its length. */
@@ -53,6 +58,8 @@ export class CopiedTables implements CopySource<string, ReadMark> {
   readonly #session: Session
   readonly #probe: WalProbe
   #listed = new Map<string, PublishedTable>()
+  /** The name under which each table was last read, by its OID. The log has the name at the time of each change. */
+  readonly #names = new Map<number, string>()
   readonly #reads: TableReads
   #checkAtMs = 0
   /** The server's time before the last check of the catalog. */
@@ -63,6 +70,8 @@ export class CopiedTables implements CopySource<string, ReadMark> {
     this.copies = copies
     this.#probe = probe
     this.#reads = new TableReads(session, probe)
+    for (const { id, mark } of copies.states.list().filter(isStreamed))
+      this.#names.set(mark!.shape.oid, nameOfTable(id))
   }
 
   async poll(): Promise<void> {
@@ -70,12 +79,20 @@ export class CopiedTables implements CopySource<string, ReadMark> {
   }
 
   /** Returns the table's state if a transaction's changes to it have to become records. */
-  findStreaming(name: string, id: number, commitLsn: number | bigint): CopyState<ReadMark> | undefined {
-    const state = this.copies.states.get(name)
-    if (state === undefined || !isStreamed(state)) return undefined
-    const { lsn, next, running } = state.mark!
+  findStreaming(oid: number, { id, commitLsn }: LoggedTransaction): CopyState<ReadMark> | undefined {
+    const state = this.copies.states.get(this.#names.get(oid) ?? '')
+    if (state === undefined || !isStreamed(state) || state.mark?.shape.oid !== oid) return undefined
+    const { lsn, next, running } = state.mark
     // The log has only the lower 32 bits of an ID, which wrap around.
     return commitLsn <= lsn && ((id - next) | 0) < 0 && !running.includes(id) ? undefined : state
+  }
+
+  /** Notes that the log has a partition's changes under its root. The catalog does not show one that has left again. */
+  notePartition(rootOid: number, oid: number, transaction: LoggedTransaction): void {
+    const [root, own] = [this.findStreaming(rootOid, transaction), this.findStreaming(oid, transaction)]
+    if (root !== undefined && !` ${root.mark!.shape.files}`.includes(` ${oid}:`))
+      this.copies.request(root.id, 'its partitions have changed')
+    if (own !== undefined) this.copies.request(own.id, 'it has been a partition')
   }
 
   /** Has a table read again if its changes no longer fit its copies. The catalog may be ahead of the log. */
@@ -84,7 +101,7 @@ export class CopiedTables implements CopySource<string, ReadMark> {
     relation: Relation,
     commitLsn: number | bigint,
   ): Promise<Translation | undefined> {
-    const translate = () => translateRelation(state.mark!, relation, commitLsn)
+    const translate = () => translateRelation(state.mark!, { ...relation, ...state.id }, commitLsn)
     const translation = translate() ?? (await this.#check().then(translate))
     if (translation === undefined) this.copies.request(state.id, 'its columns have changed')
     return translation
@@ -116,6 +133,7 @@ export class CopiedTables implements CopySource<string, ReadMark> {
       if (error instanceof TableBusy) this.#checkAtMs = 0
       throw error
     })
+    this.#names.set(listed.oid, name)
     return { ...read, renames: findRenames(this.copies.states.get(name)?.mark?.shape, read.mark!.shape) }
   }
 
@@ -212,7 +230,7 @@ export class CopiedTables implements CopySource<string, ReadMark> {
     else if (isMigrated) copies.request(state.id, reason ?? 'it has a new column')
     if (state.state === 'polled' && (known.activity !== shape.activity || known.files !== shape.files))
       copies.markStale(state)
-    const outline = ({ files, columns, lastNumber }: TableShape) => [files, columns, lastNumber]
+    const outline = ({ activity: _, rowsEstimate: __, ...outlined }: TableShape) => outlined
     if (state.state === 'streaming' && !isDeepStrictEqual(outline(mark.shape), outline(shape)))
       copies.states.update(state.id, { mark: next })
   }

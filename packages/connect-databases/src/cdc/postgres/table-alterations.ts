@@ -109,7 +109,7 @@ export function translateRelation(
   logged: Relation,
   commitLsn: number | bigint,
 ): Translation | undefined {
-  if (shape.oid !== logged.oid || !logged.columns.some(({ isIdentity }) => isIdentity)) return undefined
+  if (shape.oid !== logged.oid) return undefined
   const byName = new Map([
     ...(history?.names ?? []),
     ...shape.columns.map(({ name, number }) => [name, number] as const),
@@ -119,8 +119,11 @@ export function translateRelation(
   const sources = shape.columns.map((column) => {
     const at = numbers.indexOf(column.number)
     const cell = history?.added.find(({ number, lsn }) => number === column.number && commitLsn <= lsn)?.cell
-    const fits = at < 0 ? column.isGenerated || cell !== undefined : hasSameType(column, logged.columns[at]!)
-    return { at, cell, fits, column: { ...column, isIdentity: logged.columns[at]?.isIdentity ?? false } }
+    const isIdentity = logged.columns[at]?.isIdentity ?? false
+    const hasType = at < 0 ? column.isGenerated || cell !== undefined : hasSameType(column, logged.columns[at]!)
+    // With another replica identity, the log lacks a row's old key.
+    const fits = hasType && (isIdentity || !shape.keyNames.includes(column.name))
+    return { at, cell, fits, column: { ...column, isIdentity } }
   })
   if (!sources.every(({ fits }) => fits)) return undefined
   const isSame = sources.length === numbers.length && sources.every(({ at }, index) => at === index)
