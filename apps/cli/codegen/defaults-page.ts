@@ -10,6 +10,7 @@ import {
   exactDefaults,
   kindDefaults,
   nullDefaults,
+  routeDefaults,
   taskDefaults,
 } from '@ottla/connect/internal/defaults'
 import { type DefaultsTables, defaultsNames, listSafeNames } from '@ottla/platform/internal/defaults'
@@ -37,8 +38,9 @@ const sections: Record<string, Record<string, DefaultsTables>> = {
     Sinks: kindDefaults.sink,
     "A source's producer": connectClients.producer,
     "A sink's consumer": connectClients.consumer,
-    Converters: exactDefaults,
+    'Converters, and the outbox router': exactDefaults,
     'Transforms, and converters without `exact.values`': nullDefaults,
+    'The outbox routers': routeDefaults,
   },
   Connectors: Object.fromEntries(connectors),
   Streams: { '`KafkaStreams`': streamsDefaults },

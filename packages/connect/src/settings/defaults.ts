@@ -54,13 +54,20 @@ export const nullDefaults: DefaultsTables = {
   'safe-v1': { 'replace.null.with.default': { value: false, risk: "A null becomes its field's default." } },
 }
 
+export const routeDefaults: DefaultsTables = {
+  'safe-v2': {
+    'route.invalid.behavior': { value: 'keep', risk: 'A row that cannot be routed stops the task for good.' },
+  },
+}
+
 /** Returns the tables of a converter or a transform. With `exact.values`, nulls are kept too. */
 export function stepDefaultsOf(
   plugin: { readonly config: ConfigDef; readonly passedOn?: readonly string[] } | undefined,
 ): DefaultsTables {
   const names = [...Object.keys(plugin?.config ?? {}), ...(plugin?.passedOn ?? [])]
-  if (names.includes('exact.values')) return exactDefaults
-  return names.includes('replace.null.with.default') ? nullDefaults : {}
+  const routes = names.includes('route.invalid.behavior') ? routeDefaults : {}
+  if (names.includes('exact.values')) return { ...exactDefaults, ...routes }
+  return names.includes('replace.null.with.default') ? nullDefaults : routes
 }
 
 /** Adds the values of the table that a connector selects to the explicit settings, whose names start with `prefix`. */

@@ -1,8 +1,16 @@
 /** Turns the JSON payload of an outbox event into a Connect value, with a schema that is inferred from the JSON. */
 
 import { type ConnectSchema, type ConnectValue, Decimal, int64, schemas } from '@ottla/connect'
-import { fitsFloat, planConversion, scalarTypes } from '@ottla/connect/formats'
-import { InvalidJsonError, isJsonObject, type Json, JsonNumber, parseJson } from '@ottla/java-compat/json'
+import { detailsOf, fitsFloat, planConversion, scalarTypes } from '@ottla/connect/formats'
+import { withDetails } from '@ottla/connect/internal/changes'
+import {
+  InvalidJsonError,
+  isJsonObject,
+  type Json,
+  JsonNumber,
+  parseJson,
+  stringifyJson,
+} from '@ottla/java-compat/json'
 import type { Gap } from '@ottla/platform/gaps'
 import type { OnLoss } from './change-record.ts'
 
@@ -15,6 +23,8 @@ export interface ExpansionOptions {
   readonly keepsEmptyArrays?: boolean
   readonly nameField: (key: string) => string
   readonly onLoss?: OnLoss | undefined
+  /** Whether a converter without schemas has to write the same JSON again. */
+  readonly isExact?: boolean
 }
 
 /** A double keeps every number with this many digits. */
@@ -38,21 +48,37 @@ const MERGES_KEYS: Gap = {
   remedy: 'Rename one of them',
 }
 
-/** The items of an array have different types, which no Connect schema can describe. */
-class MixedItems extends Error {}
+/** The field with the JSON text of an object's properties that have no type, such as nulls and empty arrays. */
+const REST_FIELD = '_untyped'
+const jsonText = (json: 'text' | 'rest') => withDetails(schemas.string(optional), { json })
+const WHOLE_TEXT = jsonText('text')
 
-/** Returns undefined if the payload is not a JSON object or array, or if no schema describes it. */
+/** No Connect schema describes the JSON, for example because the items of an array have different types. */
+class Untypable extends Error {}
+
+function rejectLoss(): never {
+  throw new Untypable()
+}
+
+/**
+ * Returns undefined if the payload is not a JSON object or array, or if no schema describes it. With `isExact`, any such
+ * JSON becomes a string that is marked as JSON.
+ */
 export function expandJson(
   text: string,
   options: ExpansionOptions,
 ): { schema: ConnectSchema; value: ConnectValue } | undefined {
-  if (!/^[{[]/.test(text)) return undefined
+  const isNested = /^[{[]/.test(text)
+  if (!isNested && !options.isExact) return undefined
+  const untyped = options.isExact ? { schema: WHOLE_TEXT, value: text } : undefined
   try {
     const json = parseJson(text)
-    const schema = inferSchema(json, options.name, options)
-    return schema && { schema, value: convert(json, schema, options) }
+    const schema = isNested ? inferSchema(json, options.name, options) : undefined
+    if (schema === undefined) return untyped
+    return { schema, value: convert(json, schema, options.isExact ? { ...options, onLoss: rejectLoss } : options) }
   } catch (error) {
-    if (error instanceof InvalidJsonError || error instanceof MixedItems) return undefined
+    if (error instanceof InvalidJsonError) return undefined
+    if (error instanceof Untypable) return untyped
     throw error
   }
 }
@@ -75,7 +101,13 @@ function inferSchema(json: Json, name: string, options: ExpansionOptions): Conne
   for (const [key, value] of json) {
     const field = options.nameField(key)
     const schema = inferSchema(value, `${name}.${field}`, options)
+    if (options.isExact && field === REST_FIELD) throw new Untypable()
     if (schema !== undefined && !fields.has(field)) fields.set(field, schema)
+  }
+  if (options.isExact) {
+    // The mark lets a struct lack a field that another item of its array has.
+    for (const schema of fields.values()) withDetails(schema, { json: 'typed' })
+    if (fields.size < json.size) fields.set(REST_FIELD, jsonText('rest'))
   }
   return { type: 'struct', name, ...optional, fields: [...fields].map(([field, schema]) => ({ name: field, schema })) }
 }
@@ -87,12 +119,13 @@ function merge(one: ConnectSchema | undefined, other: ConnectSchema | undefined)
   const numbers = ['int32', 'int64', 'float64']
   const [oneRank, otherRank] = [numbers.indexOf(one.type), numbers.indexOf(other.type)]
   if (oneRank >= 0 && otherRank >= 0) return oneRank >= otherRank ? one : other
-  if (one.type !== other.type) throw new MixedItems()
-  if (one.type === 'array') return { ...one, valueSchema: merge(one.valueSchema!, other.valueSchema!)! }
+  if (one.type !== other.type) throw new Untypable()
+  const mark = (merged: ConnectSchema) => withDetails(merged, detailsOf(one) ?? {})
+  if (one.type === 'array') return mark({ ...one, valueSchema: merge(one.valueSchema!, other.valueSchema!)! })
   if (one.type !== 'struct') return one
   const fields = new Map<string, ConnectSchema>()
   for (const { name, schema } of [...one.fields!, ...other.fields!]) fields.set(name, merge(fields.get(name), schema)!)
-  return { ...one, fields: [...fields].map(([name, schema]) => ({ name, schema })) }
+  return mark({ ...one, fields: [...fields].map(([name, schema]) => ({ name, schema })) })
 }
 
 function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): ConnectValue {
@@ -106,6 +139,7 @@ function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): 
   }
   const values = new Map([...json].reverse().map(([key, value]) => [options.nameField(key), value]))
   if (values.size < json.size) options.onLoss?.(MERGES_KEYS)
+  if (options.isExact) return convertExactly(values, schema, options)
   const struct = Object.fromEntries(
     schema.fields!.map((field) => [field.name, convert(values.get(field.name) ?? null, field.schema, options)]),
   )
@@ -113,8 +147,21 @@ function convert(json: Json, schema: ConnectSchema, options: ExpansionOptions): 
   return struct
 }
 
+/** Leaves out the fields that the object lacks. */
+function convertExactly(values: Map<string, Json>, { fields }: ConnectSchema, options: ExpansionOptions): ConnectValue {
+  const entries: [string, ConnectValue][] = []
+  for (const { name, schema } of fields!) {
+    const value = values.get(name)
+    if (value === undefined) continue
+    entries.push([name, convert(value, schema, options)])
+    values.delete(name)
+  }
+  if (values.size > 0) entries.push([REST_FIELD, stringifyJson(new Map([...values].reverse()))])
+  return Object.fromEntries(entries)
+}
+
 function toNumber({ text }: JsonNumber, { onLoss }: ExpansionOptions): number {
-  const exact = text.length > EXACT_DIGITS ? Decimal.parse(text) : undefined
+  const exact = text.length > EXACT_DIGITS || /e/i.test(text) ? Decimal.parse(text) : undefined
   if (exact !== undefined && !fitsFloat(exact, 64))
     onLoss?.({
       code: 'PRECISION_LOST',

@@ -10,7 +10,7 @@ import { OutboxRouter, outboxSettings } from './outbox-router.ts'
 /** Debezium names a document's struct after the schema of the string that held it. */
 const SCHEMA_NAME = 'io.debezium.data.Json'
 const TIMESTAMP = schemas.int64({ optional: true, name: 'io.debezium.time.Timestamp' })
-const { 'table.json.payload.null.behavior': _, ...shared } = outboxSettings
+const { 'table.json.payload.null.behavior': _, 'exact.values': __, ...shared } = outboxSettings
 
 function renameSettings<Value>(all: Readonly<Record<string, Value>>, from: RegExp, to: string): Record<string, Value> {
   return Object.fromEntries(Object.entries(all).map(([name, value]) => [name.replace(from, to), value]))
@@ -34,10 +34,10 @@ export const mongoEventRouter = defineTransform({
       'tracing.*': originalSetting.noEffect('No spans are recorded.'),
     },
   },
-  create: (own, logger) => {
+  create: (own, logger, onLoss) => {
     const given = renameSettings<unknown>(own, /^collection/, 'table') as SettingsOf<typeof outboxSettings>
     const { 'table.field.event.payload': payloadName, 'table.field.event.timestamp': timeName } = given
-    const router = new OutboxRouter({ ...given, 'table.expand.json.payload': false }, logger)
+    const router = new OutboxRouter({ ...given, 'table.expand.json.payload': false }, logger, onLoss)
     const converter = new DocumentConverter('array', given['field.name.adjustment.mode'])
     return (record) => {
       const event = record.value as Struct
@@ -53,7 +53,9 @@ export const mongoEventRouter = defineTransform({
         )
       const { schema, value } = converter.finish(fields, SCHEMA_NAME)
       const valueSchema = schemas.struct({ after: schema }, { name: 'outbox.Envelope' })
-      return router.apply({ ...record, valueSchema, value: { ...event, after: value } })
+      const parsed = { ...record, valueSchema, value: { ...event, after: value } }
+      const routed = router.apply(parsed)
+      return routed === parsed ? record : routed
     }
   },
 })

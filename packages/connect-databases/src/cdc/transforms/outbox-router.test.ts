@@ -1,4 +1,5 @@
 import { type ConnectorContext, type ConnectValue, schemas, sourceRecord } from '@ottla/connect'
+import { JsonWriter, parseExactJson } from '@ottla/connect/formats'
 import { expect, it, vi } from 'vitest'
 import { outboxEventRouter } from './outbox-router.ts'
 
@@ -52,4 +53,42 @@ it('takes the timestamp and the partition from columns, and reports updates and 
   expect(apply({}, 'u')).toBeNull()
   expect(() => apply({ 'table.op.invalid.behavior': 'fatal' }, 'u')).toThrow('was updated')
   expect(() => apply({ 'route.by.field': 'kind' })).toThrow('has no column kind')
+})
+
+it.each([
+  '{"id": 1, "coupon": null}',
+  '{"tags": [], "nested": {"none": [null], "deep": [[], []]}}',
+  '{"lines": [{"sku": "a"}, {"sku": "b", "gift": true}, {"gift": null}, {}, null]}',
+  '[{"a": {"x": 1}}, {"a": {"y": [1]}}, {"a": {"y": []}}, {"b": 1}]',
+  '[{"a": []}, {"a": "text"}]',
+  '{"mixed": [1, "a"], "_untyped": null}',
+  '{"_untyped": 1, "a": null}',
+  '{"large": 123456789012345678901234567890}',
+  '[]',
+  '42',
+  'null',
+])('with exact.values, publishes the payload %s as it was inserted', (payload) => {
+  const router = outboxEventRouter.create({ 'table.expand.json.payload': 'true', 'exact.values': 'true' })
+  const onLoss = vi.fn()
+  router.watchLosses!(onLoss)
+  const { valueSchema, value } = router.apply(event(payload))!
+  const written = new JsonWriter({ writesNumericDecimals: true, replacesNull: false }).writerOf(valueSchema)(value)
+  expect(parseExactJson(written)).toEqual(parseExactJson(payload))
+  expect(onLoss).not.toHaveBeenCalled()
+})
+
+it('with exact.values, keeps the fields that a converter with schemas had without it', () => {
+  const router = outboxEventRouter.create({ 'table.expand.json.payload': 'true', 'exact.values': 'true' })
+  expect(router.apply(event('{"id": 1, "coupon": null}'))!.value).toEqual({ id: 1, _untyped: '{"coupon":null}' })
+  expect(router.apply(event('plain words'))!.value).toBe('plain words')
+})
+
+it.each([null, 'order placed'])("leaves a row with the route %s in its table's topic, and reports it", (route) => {
+  const router = outboxEventRouter.create({ 'route.invalid.behavior': 'keep' })
+  const onLoss = vi.fn()
+  router.watchLosses!(onLoss)
+  const record = sourceRecord({ ...event(''), value: { op: 'c', after: { aggregatetype: route } } })
+  expect(router.apply(record)).toBe(record)
+  expect(router.apply(event(''))!.topic).toBe('outbox.event.order')
+  expect(onLoss.mock.calls).toEqual([[expect.stringContaining('stays in db.outbox')]])
 })

@@ -10,15 +10,17 @@ import {
   schemas,
 } from '@ottla/connect'
 import { JavaPattern } from '@ottla/java-compat/regex'
+import type { Gap } from '@ottla/platform/gaps'
 import { z } from 'zod'
 import { choice, compiled, list } from '../../sql/settings.ts'
 import { DEBEZIUM_VERSION } from '../events/capture-settings.ts'
 import { adjustFieldName } from '../events/names.ts'
-import { fieldSchemaOf, isEnvelope, type OnLoss, type Struct, valueAt } from './change-record.ts'
+import { fieldSchemaOf, isEnvelope, type Struct, valueAt } from './change-record.ts'
 import { expandJson } from './json-payload.ts'
 import { SchemaCache } from './schema-cache.ts'
 
 const PLACEMENT = /^([^:]+?) *: *(header|envelope|partition) *(?:: *([^:]+))?$/i
+const TOPIC_NAME = /^(?!\.\.?$)[\w.-]{1,249}$/
 const UNITS_PER_MS: ReadonlyMap<string | undefined, number> = new Map([
   ['io.debezium.time.Timestamp', 1],
   ['io.debezium.time.MicroTimestamp', 1e3],
@@ -56,6 +58,12 @@ export const outboxSettings = {
   'table.json.payload.empty.array.behavior': choice(['ignore', 'optional_bytes'], 'ignore').describe(
     'Whether an empty array in an expanded payload is left out, or is kept as an array of optional bytes. Only Ottla has this setting.',
   ),
+  'exact.values': z
+    .boolean()
+    .default(false)
+    .describe(
+      'Whether an expanded payload keeps its nulls, empty arrays and digits, and gains no fields. Only Ottla has this setting.',
+    ),
   'field.name.adjustment.mode': choice(['none', 'avro', 'avro_unicode'], 'none').describe(
     'How to replace characters that Avro does not allow in the field names of an expanded payload.',
   ),
@@ -72,6 +80,9 @@ export const outboxSettings = {
     // biome-ignore lint/suspicious/noTemplateCurlyInString: this is the syntax of a named group in a Java replacement.
     'outbox.event.${routedByValue}',
     'The topic name, which can use the groups of the pattern.',
+  ),
+  'route.invalid.behavior': choice(['fail', 'keep'], 'fail').describe(
+    "With keep, a row whose route is null or is no valid topic name stays a change event in its table's topic, and is reported. Only Ottla has this setting.",
   ),
   'route.tombstone.on.empty.payload': z
     .boolean()
@@ -121,13 +132,13 @@ export class OutboxRouter {
   readonly #pattern: JavaPattern
   readonly #schemas = new SchemaCache()
   readonly #logger: ConnectorContext['logger'] | undefined
-  readonly #onLoss: OnLoss | undefined
+  readonly #onLoss: ((problem: Gap | string) => void) | undefined
   readonly #topicsWithUpdates = new Set<string>()
 
   constructor(
     given: SettingsOf<typeof outboxSettings>,
     logger: ConnectorContext['logger'] | undefined,
-    onLoss?: OnLoss,
+    onLoss?: (problem: Gap | string) => void,
   ) {
     this.#onLoss = onLoss
     this.#settings = given
@@ -148,8 +159,15 @@ export class OutboxRouter {
     if (event.op === 'u' || !event.after) return null
     const row = new OutboxRow(event.after as Struct, fieldSchemaOf(record.valueSchema, 'after') ?? null)
     const route = row.get(given['route.by.field']).value
+    const topic = typeof route === 'string' ? this.#topicOf(route) : ''
+    if (given['route.invalid.behavior'] === 'keep' && !TOPIC_NAME.test(topic)) {
+      this.#onLoss?.(`an outbox row stays in ${record.topic}, because its ${given['route.by.field']} names no topic`)
+      return record
+    }
     if (typeof route !== 'string')
-      throw new DataError(`the column ${given['route.by.field']} of an outbox row is not a string`)
+      throw new DataError(
+        `the column ${given['route.by.field']} of an outbox row is not a string. To leave such rows in ${record.topic}, set transforms.<alias>.route.invalid.behavior=keep`,
+      )
     const placed = this.#placements.filter(
       ({ column }) => given['table.fields.additional.error.on.missing'] || row.has(column),
     )
@@ -159,7 +177,7 @@ export class OutboxRouter {
     const { schema, value } = this.#valueOf(row, route, at('envelope'))
     return {
       ...record,
-      topic: this.#pattern.matches(route) ? this.#pattern.replaceFirst(route, given['route.topic.replacement']) : route,
+      topic,
       partition: (at('partition').at(-1)?.value as number | null | undefined) ?? null,
       keySchema: key.schema,
       key: key.value,
@@ -168,6 +186,11 @@ export class OutboxRouter {
       timestamp: this.#timestampOf(row) ?? (event.ts_ms as number | null | undefined) ?? null,
       headers: [...record.headers, { key: 'id', ...row.get(given['table.field.event.id']) }, ...at('header')],
     }
+  }
+
+  #topicOf(route: string): string {
+    if (!this.#pattern.matches(route)) return route
+    return this.#pattern.replaceFirst(route, this.#settings['route.topic.replacement'])
   }
 
   #reportUpdate(topic: string): void {
@@ -214,6 +237,7 @@ export class OutboxRouter {
       keepsNulls: given['table.json.payload.null.behavior'] === 'optional_bytes',
       keepsEmptyArrays: given['table.json.payload.empty.array.behavior'] === 'optional_bytes',
       onLoss: this.#onLoss,
+      isExact: given['exact.values'],
       nameField: (key) => adjustFieldName(key, given['field.name.adjustment.mode']),
     })
     if (expanded === undefined) return payload
