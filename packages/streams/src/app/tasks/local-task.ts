@@ -45,6 +45,22 @@ export interface AssignedTask {
 const LOOKUP_INTERVAL_MS_MIN = 1000
 
 /**
+ * The progress of a task in its current role. A new role starts at `lookingUp`, and a standby returns to `found` after
+ * each further lookup.
+ *
+ *     lookingUp ──▶ found ──▶ following ──▶ running
+ *                     └───────────┴──▶ stale
+ */
+type Phase =
+  | { readonly name: 'lookingUp' }
+  /** The committed offsets and log bounds are known. In `following`, the stores read their changelogs up to them. */
+  | { readonly name: 'found' | 'following'; readonly start: TaskStart }
+  | { readonly name: 'running'; readonly input: TaskInput; readonly tombstones: TombstoneCheck }
+  /** The local state does not match the changelogs, and is wiped when the task closes. */
+  | { readonly name: 'stale' }
+  | { readonly name: 'closed' }
+
+/**
  * A task on this instance. It keeps its stores when its role changes:
  *
  *     standby ◀──▶ restoring ──▶ active ──▶ standby
@@ -57,24 +73,19 @@ export class LocalTask {
   readonly changelogs: readonly Changelog[]
   readonly sensors: TaskSensors
   assigned: AssignedTask
-  /** The input of the task. Set only while the task processes records. */
-  input: TaskInput | undefined
-  tombstones: TombstoneCheck | undefined
-  /** True if the local state does not match the changelogs and has to be wiped. */
-  isStale = false
   /** The partition for which the task's watermark waits. */
   heldBy: TopicPartition | undefined
   readonly #parts: ThreadParts
   #lookup: AbortController | undefined
   #nextLookupMs = 0
-  #start: TaskStart | undefined
+  #phase: Phase = { name: 'lookingUp' }
   /** When the task stopped reading. It is undefined once its stores follow their changelogs again. */
   #stoppedMs: number | undefined
-  #isFollowing = false
-  #isReleased = false
-  #isPreparedForQueries = false
+  /** Set once the schemas for queries of a standby are being loaded. */
+  #preparing: Promise<void> | undefined
   #checkpointedMs: number
-  #hasUnsavedState = false
+  /** `outdated` if the stores have committed changes that the last checkpoint lacks. */
+  #lastCheckpoint: 'current' | 'outdated' = 'current'
   #nextCommit: Promise<boolean> | undefined
   #settleNextCommit: ((isCommitted: boolean) => void) | undefined
 
@@ -103,6 +114,19 @@ export class LocalTask {
     )
   }
 
+  /** The input of the task. Set only while the task processes records. */
+  get input(): TaskInput | undefined {
+    return this.#phase.name === 'running' ? this.#phase.input : undefined
+  }
+
+  get tombstones(): TombstoneCheck | undefined {
+    return this.#phase.name === 'running' ? this.#phase.tombstones : undefined
+  }
+
+  get isStale(): boolean {
+    return this.#phase.name === 'stale'
+  }
+
   get role(): 'active' | 'restoring' | 'standby' {
     if (!this.assigned.isActive) return 'standby'
     return this.input === undefined ? 'restoring' : 'active'
@@ -116,7 +140,11 @@ export class LocalTask {
   }
 
   get canActivate(): boolean {
-    return this.assigned.isActive && this.#isFollowing && this.changelogs.every(({ isRestored }) => isRestored)
+    return (
+      this.assigned.isActive &&
+      this.#phase.name === 'following' &&
+      this.changelogs.every(({ isRestored }) => isRestored)
+    )
   }
 
   get offsetSum(): number {
@@ -141,24 +169,26 @@ export class LocalTask {
   /** Applies fetched changelog records and returns how many were applied. */
   restore(countMax: number): number {
     this.#lookUpIfDue()
-    const start = this.#start
-    if (start === undefined) return 0
-    if (!this.#isFollowing) this.#follow(start)
-    this.isStale ||= this.changelogs.some(({ isOutOfRange }) => isOutOfRange)
-    if (this.isStale) return 0
+    if (this.#phase.name === 'found') this.#follow(this.#phase.start)
+    if (this.#phase.name !== 'following') return 0
+    if (this.changelogs.some(({ isOutOfRange }) => isOutOfRange)) {
+      this.#phase = { name: 'stale' }
+      return 0
+    }
     const count = this.changelogs.reduce((sum, changelog) => sum + changelog.restore(countMax), 0)
-    this.#hasUnsavedState ||= count > 0
+    if (count > 0) this.#lastCheckpoint = 'outdated'
     return count
   }
 
   async activate(): Promise<void> {
-    const start = this.#start
-    assert(start !== undefined && this.canActivate && !this.isStale, 'a task would run before its stores are restored')
+    assert(this.#phase.name === 'following' && this.canActivate, 'a task would run before its stores are restored')
+    const { start } = this.#phase
     for (const changelog of this.changelogs) changelog.stop('end')
     await this.task.prepareStores()
     // The offset of a changelog also passes aborted records, which leave no state.
     const hasState =
-      (this.#hasUnsavedState || this.state?.savedMs !== undefined) && this.changelogs.some(({ offset }) => offset > 0)
+      (this.#lastCheckpoint === 'outdated' || this.state?.savedMs !== undefined) &&
+      this.changelogs.some(({ offset }) => offset > 0)
     const { instance } = this.#parts
     const { plan } = this.assigned
     const uncommitted = plan.inputs.filter((one) => start.committedOf(one) === undefined)
@@ -166,13 +196,12 @@ export class LocalTask {
     if (start.gaps.length === 0) checkOffsets(instance, plan, uncommitted, hasState)
     // Checkpoint the stores before the processors start. A processor may write to a store in `init`, and then no
     // checkpoint is possible until the next commit.
-    if (this.#hasUnsavedState) this.#checkpoint().catch(this.#parts.wakeup.wake)
-    this.input = new TaskInput(this.task, { plan: this.assigned.plan, start, feeds: this.#parts.inputFeeds })
-    for (const input of this.input.partitions)
-      input.placement = PlacementCheck.create(this.#parts.instance, this.task, input.topic)
-    this.tombstones = new TombstoneCheck(this.#parts.instance, this.input)
-    if (this.input.partitions.some(({ lag, cursor }) => lag ?? cursor.endOffset))
-      this.tombstones.afterStop(this.state?.savedMs)
+    if (this.#lastCheckpoint === 'outdated') this.#checkpoint().catch(this.#parts.wakeup.wake)
+    const input = new TaskInput(this.task, { plan, start, feeds: this.#parts.inputFeeds })
+    const tombstones = new TombstoneCheck(instance, input)
+    this.#phase = { name: 'running', input, tombstones }
+    for (const one of input.partitions) one.placement = PlacementCheck.create(instance, this.task, one.topic)
+    if (input.partitions.some(({ lag, cursor }) => lag ?? cursor.endOffset)) tombstones.afterStop(this.state?.savedMs)
   }
 
   /**
@@ -184,7 +213,7 @@ export class LocalTask {
     writtenEndOf: (changelog: Changelog['plan']) => number | undefined,
   ): void {
     this.input!.markCommitted(offsets)
-    this.#hasUnsavedState = true
+    this.#lastCheckpoint = 'outdated'
     for (const { topic, fetchedTopicId } of offsets)
       if (fetchedTopicId === undefined) this.state?.inputIds.delete(topic)
       else this.state?.inputIds.set(topic, fetchedTopicId)
@@ -208,7 +237,7 @@ export class LocalTask {
 
   /** Asks for a commit if the stores may have uncommitted writes. Resolves to false if the task discards them instead. */
   commitWrites(): Promise<boolean> {
-    if (this.#isReleased) return Promise.resolve(false)
+    if (this.#phase.name === 'closed') return Promise.resolve(false)
     if (!this.#mayHaveUncommitted) return Promise.resolve(true)
     this.#nextCommit ??= new Promise((resolve) => {
       this.#settleNextCommit = resolve
@@ -230,7 +259,7 @@ export class LocalTask {
   checkpointIfDue(): void {
     const { client, settings } = this.#parts.instance
     const isDue = client.clock.monotonicMs() - this.#checkpointedMs >= settings.stateCheckpointIntervalMs
-    if (!isDue || !this.#hasUnsavedState) return
+    if (!isDue || this.#lastCheckpoint === 'current') return
     this.#checkpointedMs = Number.POSITIVE_INFINITY
     this.#checkpoint().then(
       () => {
@@ -245,7 +274,7 @@ export class LocalTask {
   async close({ isCommitted }: { readonly isCommitted: boolean }): Promise<void> {
     const isSound = !this.isStale && this.state?.failure === undefined && (isCommitted || this.input === undefined)
     try {
-      if (isSound && this.#hasUnsavedState) await this.#checkpoint()
+      if (isSound && this.#lastCheckpoint === 'outdated') await this.#checkpoint()
     } finally {
       await this.#release()
     }
@@ -257,19 +286,19 @@ export class LocalTask {
   }
 
   async #release(): Promise<void> {
-    this.#isReleased = true
+    const { isStale } = this
     try {
-      this.#stop()
+      this.#stop({ name: 'closed' })
       this.task.close()
     } finally {
-      await (this.isStale ? this.state?.wipe() : this.state?.close())
+      await (isStale ? this.state?.wipe() : this.state?.close())
     }
   }
 
   /** It is not `async`, so that the assertion also reaches the callers that do not wait. */
   #checkpoint(): Promise<void> {
     assert(!this.#mayHaveUncommitted, 'a checkpoint would save uncommitted writes')
-    this.#hasUnsavedState = false
+    this.#lastCheckpoint = 'current'
     const offsets = new Map(this.changelogs.map(({ plan, checkpoint }) => [plan.store, checkpoint]))
     return this.state?.checkpoint(offsets) ?? Promise.resolve()
   }
@@ -289,9 +318,8 @@ export class LocalTask {
     // Committed offsets bound the restoration from an input topic, and their watermark bounds the expiry of entries.
     const followsCommits = this.task.time.hasExpiringStores || plan.changelogs.some(({ isSource }) => isSource)
     const onFound = (start: TaskStart) => {
-      if (signal.aborted) return
-      this.#start = start
-      this.#isFollowing = false
+      if (signal.aborted || this.isStale) return
+      this.#phase = { name: 'found', start }
       if (!isActive && followsCommits) {
         this.#nextLookupMs = clock.monotonicMs() + Math.max(instance.settings.commitIntervalMs, LOOKUP_INTERVAL_MS_MIN)
       }
@@ -314,12 +342,11 @@ export class LocalTask {
   #follow(start: TaskStart): void {
     const { instance, changelogFeeds } = this.#parts
     const listener = this.assigned.isActive ? instance.listeners.onRestore : instance.listeners.onStandbyUpdate
-    this.#isFollowing = true
     this.#stoppedMs = undefined
-    this.isStale = start.isOutdated
+    this.#phase = start.isOutdated ? { name: 'stale' } : { name: 'following', start }
     if (this.isStale) return
     resumeTask(this.task, this.assigned.plan, start)
-    if (!this.assigned.isActive) void this.#prepareForQueries()
+    if (!this.assigned.isActive) this.#preparing ??= this.#prepareForQueries()
     for (const changelog of this.changelogs) {
       changelog.follow(changelogFeeds, start.boundsOf(changelog.plan), (event) =>
         listener?.({ ...event, taskId: this.task.id }),
@@ -329,8 +356,6 @@ export class LocalTask {
 
   /** Loads the schemas that queries of a standby need. It runs in the background, because active tasks must not wait. */
   async #prepareForQueries(): Promise<void> {
-    if (this.#isPreparedForQueries) return
-    this.#isPreparedForQueries = true
     try {
       await this.task.prepareStores()
     } catch (error) {
@@ -338,15 +363,12 @@ export class LocalTask {
     }
   }
 
-  #stop(): void {
+  #stop(next: Phase = { name: 'lookingUp' }): void {
     this.settleWrites(false)
     this.#lookup?.abort()
     this.#nextLookupMs = 0
-    this.#start = undefined
-    this.#isFollowing = false
     this.input?.close()
-    this.input = undefined
-    this.tombstones = undefined
+    this.#phase = next
     for (const changelog of this.changelogs) changelog.stop('suspended')
     this.task.stop()
   }
