@@ -8,9 +8,14 @@ export function toMs(duration: Duration, what: string): number {
   if (typeof duration === 'number') {
     if (Number.isSafeInteger(duration) && duration >= 0) return duration
   } else {
-    const [, count, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)$/.exec(duration) ?? []
-    const ms = Number(count) * unitsMs[unit as keyof typeof unitsMs]
-    if (Number.isSafeInteger(ms)) return ms
+    const [, whole, fraction = '', unit] = /^(\d+)(?:\.(\d+))?(ms|s|m|h|d)$/.exec(duration) ?? []
+    if (whole !== undefined) {
+      // In floating point, 1.1 hours are not an integer number of milliseconds.
+      const scaled = BigInt(whole + fraction) * BigInt(unitsMs[unit as keyof typeof unitsMs])
+      const scale = 10n ** BigInt(fraction.length)
+      const ms = Number(scaled / scale)
+      if (scaled % scale === 0n && Number.isSafeInteger(ms)) return ms
+    }
   }
   throw new RangeError(`${what}: ${JSON.stringify(duration)} is not a valid duration, such as 500, "30s" or "5m"`)
 }
