@@ -9,7 +9,7 @@ import { builderOf } from '../state/key-value-stores.ts'
 import { timestampedForm } from '../state/value-form.ts'
 import type { StreamPartitioner } from '../topology/topology-node.ts'
 import type { Materialized, Named } from './options.ts'
-import { storeNameOf, tableStore } from './stores.ts'
+import { historyOf, storeNameOf, tableStore } from './stores.ts'
 import type { TablePart } from './table-part.ts'
 
 /** Options for the internal topics of a foreign-key join. */
@@ -100,7 +100,7 @@ export function joinByForeignKey<K, V, F, R, J>(
     sources: left.sources,
     operator,
     store: options.store,
-    isVersioned: options.history !== undefined,
+    historyMs: historyOf(options),
   }
 }
 

@@ -2,7 +2,7 @@ import { GraphNode } from '../graph/graph-node.ts'
 import { RegroupedAggregate, type RegroupedAggregateOptions } from '../operators/aggregates/regroup.ts'
 import { changeSerde } from '../serde/change-serde.ts'
 import type { Materialized, Named } from './options.ts'
-import { storeNameOf, tableStore } from './stores.ts'
+import { historyOf, storeNameOf, tableStore } from './stores.ts'
 import type { GroupedTablePart, TablePart } from './table-part.ts'
 
 /**
@@ -45,6 +45,6 @@ export function aggregateTable<K, V, A>(
     sources,
     operator: aggregate,
     store: options.store,
-    isVersioned: options.history !== undefined,
+    historyMs: historyOf(options),
   }
 }

@@ -11,7 +11,7 @@ import { JoinBuffer } from '../state/buffers/join-buffer.ts'
 import type { StoreBuilder } from '../state/store-builder.ts'
 import type { Topology } from '../topology/topology.ts'
 import type { Materialized, Named } from './options.ts'
-import { isMaterialized, storeNameOf, tableStore } from './stores.ts'
+import { historyOf, isMaterialized, storeNameOf, tableStore } from './stores.ts'
 import { partitionedForJoin, processorNode, type StreamPart } from './stream-part.ts'
 import type { GlobalTablePart, TablePart } from './table-part.ts'
 
@@ -151,5 +151,6 @@ export function joinTables<K, L, R, J>(
   graph.add([left.node, right.node], node)
   graph.copartition(left.sources, right.sources)
   const sources = new Set([...left.sources, ...right.sources])
-  return { graph, node, ...serdes, sources, operator, store: options.store, isVersioned: options.history !== undefined }
+  const historyMs = store === undefined ? undefined : historyOf(options)
+  return { graph, node, ...serdes, sources, operator, store: options.store, historyMs }
 }

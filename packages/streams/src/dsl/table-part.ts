@@ -18,8 +18,6 @@ export interface TablePart<K, V> {
   readonly graceMs?: number | undefined
   /** The history retention of a versioned table. Undefined for other tables. */
   readonly historyMs?: number | undefined
-  /** Whether the table's updates come from a versioned store. If undefined, `historyMs` decides. */
-  readonly isVersioned?: boolean | undefined
 }
 
 /** The build-time state of a table grouped by a new key. */

@@ -10,7 +10,7 @@ import type { Processor, ProcessorOptions } from '../../processor.ts'
 import type { Change } from '../../record.ts'
 import { joinByForeignKey, type TableJoined } from '../foreign-key-joins.ts'
 import type { Materialized, Named, Serdes } from '../options.ts'
-import { isMaterialized, tableStore } from '../stores.ts'
+import { historyOf, isMaterialized, tableStore } from '../stores.ts'
 import { processorNode } from '../stream-part.ts'
 import { type Suppressed, suppressTable } from '../suppress.ts'
 import { type InnerJoined, joinTables } from '../table-joins.ts'
@@ -223,16 +223,13 @@ export class KTable<K, V> {
       node: step,
       operator: transform,
       store: options.store,
-      isVersioned: this.#isVersionedAfter(options),
+      historyMs: this.#historyAfter(options),
     })
   }
 
-  /**
-   * Returns whether a table that is derived from this one is versioned. If the derived table has no store of its own,
-   * it is versioned if this table is.
-   */
-  #isVersionedAfter({ store, history }: Pick<Materialized<K, never>, 'store' | 'history'>): boolean {
-    return store === undefined ? (this.part.isVersioned ?? this.part.historyMs !== undefined) : history !== undefined
+  /** Returns the history of a derived table: that of its own store, or without one that of this table. */
+  #historyAfter(options: Pick<Materialized<K, never>, 'store' | 'history'>): number | undefined {
+    return options.store === undefined ? this.part.historyMs : historyOf(options)
   }
 
   #map<R>(
@@ -248,7 +245,7 @@ export class KTable<K, V> {
     const map = new TableMap<K, V, R>({
       before: this.part.operator,
       store: options.store,
-      isAfterVersioned: this.#isVersionedAfter({}),
+      isAfterVersioned: this.part.historyMs !== undefined,
       ...how,
     })
     const name = graph.nameStep(prefix, options.name)
@@ -264,7 +261,7 @@ export class KTable<K, V> {
       node: step,
       operator: map,
       store: options.store,
-      isVersioned: this.#isVersionedAfter(options),
+      historyMs: this.#historyAfter(options),
     })
   }
 }
