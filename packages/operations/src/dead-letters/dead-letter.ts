@@ -9,7 +9,7 @@ export interface DeadLetter {
   readonly error: string | undefined
   /** The headers of the failed record, without those that describe the failure. */
   readonly headers: ConsumedRecord['headers']
-  /** False if the dead letter only refers to the failed record, and has no copy of its key and value. */
+  /** False if the dead letter has no copy of the failed record, or says that a replay would count the record twice. */
   readonly hasRecord: boolean
 }
 
@@ -37,6 +37,9 @@ const shareGroups: Convention = {
   isFailureHeader: (name) => name.startsWith('__dlq.errors.') || name.startsWith('ottla.dlq.'),
 }
 
+/** Streams adds it if the failed record has had an effect that could not be undone. */
+const UNREPLAYABLE_HEADER = '__streams.errors.unreplayable'
+
 const clientHeaders: readonly string[] = Object.values(failureHeaders)
 
 /** The conventions of Connect, Streams (which SQL queries run on), share groups and `consumer.run`, by topic header. */
@@ -60,8 +63,10 @@ const conventions = new Map(
  */
 export function parseDeadLetter({ key, value, headers }: ConsumedRecord): DeadLetter {
   const convention = conventions.get(headers.findLast((header) => conventions.has(header.key))?.key ?? '')
-  if (convention === undefined)
-    return { source: null, partition: undefined, error: undefined, headers, hasRecord: true }
+  if (convention === undefined) {
+    const hasRecord = !headers.some((header) => header.key === UNREPLAYABLE_HEADER)
+    return { source: null, partition: undefined, error: undefined, headers, hasRecord }
+  }
   const failure = new Map(headers.filter((one) => convention.isFailureHeader(one.key)).map((one) => [one.key, one]))
   const described = { headers: [...failure.values()] }
   const read = (name: string) => headerAsString(described, name) ?? undefined
@@ -71,7 +76,7 @@ export function parseDeadLetter({ key, value, headers }: ConsumedRecord): DeadLe
     partition: /^\d{1,9}$/.test(partition) ? Number(partition) : undefined,
     error: convention.errors.map(read).find((text) => text !== undefined),
     headers: headers.filter((header) => failure.get(header.key) !== header),
-    hasRecord: convention !== shareGroups || key !== null || value !== null,
+    hasRecord: !failure.has(UNREPLAYABLE_HEADER) && (convention !== shareGroups || key !== null || value !== null),
   }
 }
 

@@ -19,7 +19,7 @@ export interface DeadLetterSource {
   /** The number of dead letters that have not been replayed yet. */
   pending: number
   replayed: number
-  /** The number of dead letters that cannot be replayed, because they have no copy of the failed record. */
+  /** The number of dead letters that cannot be replayed, because they have no copy of the failed record, or say that it has had an effect. */
   withoutRecord: number
   /** The error message of the last dead letter that was read. */
   lastError: string | undefined

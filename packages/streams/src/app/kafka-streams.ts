@@ -1,4 +1,3 @@
-import { connect } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { rejectMisspelt } from '../option-names.ts'
 import { requireStore } from '../query/local-store.ts'
@@ -8,6 +7,7 @@ import type { InstanceView } from '../runtime/instance-view.ts'
 import type { StateStore } from '../state/state-store.ts'
 import type { Topology } from '../topology/topology.ts'
 import { type ResetOptions, type ResetResult, resetApplication } from './application-reset.ts'
+import { connectApplication } from './connection.ts'
 import { Lifecycle } from './lifecycle.ts'
 import type { StreamsListeners, StreamsState } from './listeners.ts'
 import { readMetrics, type StreamsMetric } from './monitoring/metrics.ts'
@@ -58,7 +58,11 @@ export class KafkaStreams extends Queryable {
     this.#settings = toAppSettings(options)
     this.#lifecycle = new Lifecycle({
       onStateChange: (state, before) => options.onStateChange?.(state, before),
-      stop: async ({ leaveGroup }) => (await this.#opening)?.stop({ isForGood: leaveGroup }),
+      stop: async ({ leaveGroup }) => {
+        // If the instance could not be opened, `start` has reported that, or `close` has interrupted it.
+        const running = await this.#opening?.catch(() => undefined)
+        await running?.stop({ isForGood: leaveGroup })
+      },
     })
     this.#view = this.#makeView()
   }
@@ -93,6 +97,8 @@ export class KafkaStreams extends Queryable {
         options: this.#options,
         settings: this.#settings,
         isPaused: () => this.#isPaused,
+        isClosing: () => this.#lifecycle.isClosing,
+        onWaiting: (error) => this.#running?.instance.logger.warn({ error }, 'waiting for the brokers'),
         onChange: () => this.#update(),
         onFailed: (error) => this.#lifecycle.fail(error),
       })
@@ -215,8 +221,8 @@ export class KafkaStreams extends Queryable {
     if (!['created', 'stopped', 'failed'].includes(this.#lifecycle.state)) {
       throw new StreamsError('state', `an application that is ${this.#lifecycle.state} cannot be reset`)
     }
-    const { client: given, bootstrapServers, connection } = this.#options
-    const client = given ?? (await connect({ bootstrapServers, ...connection }))
+    const { client: given } = this.#options
+    const client = given ?? (await connectApplication(this.#options, this.#settings))
     try {
       const { applicationId } = this.#settings
       const result = await resetApplication(client, { ...options, applicationId, topology: this.#topology })

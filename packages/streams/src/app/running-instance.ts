@@ -1,9 +1,9 @@
-import { connect } from '@ottla/client'
 import { maxOf, type Timer } from '@ottla/platform'
 import { formatProcessId } from '../assignment/subscription-info.ts'
 import { StateDirectory, type StateDirectoryOptions } from '../disk/state-directory.ts'
 import type { InstanceView, LocalStore } from '../runtime/instance-view.ts'
 import type { Topology } from '../topology/topology.ts'
+import { connectApplication, retryUntilClosed, type StartWait } from './connection.ts'
 import { InstanceGaps } from './gaps.ts'
 import { GLOBAL_TASK_ID, GlobalStores } from './global-stores.ts'
 import { checkStreamsGroupUse } from './group/group-topology.ts'
@@ -14,7 +14,7 @@ import type { AppSettings, StreamsOptions } from './settings.ts'
 import { type PoolEvents, ThreadPool } from './thread/thread-pool.ts'
 import { TopicPlanner } from './topic-plan.ts'
 
-export interface RunningInstanceParts extends PoolEvents {
+export interface RunningInstanceParts extends PoolEvents, StartWait {
   readonly topology: Topology
   readonly options: StreamsOptions & StreamsListeners
   readonly settings: AppSettings
@@ -47,8 +47,7 @@ export class RunningInstance {
 
   static async open(parts: RunningInstanceParts): Promise<RunningInstance> {
     const { topology, options, settings, isPaused } = parts
-    const client =
-      options.client ?? (await connect({ bootstrapServers: options.bootstrapServers, ...options.connection }))
+    const client = options.client ?? (await connectApplication(options, settings, parts))
     try {
       const { clock, random } = client.cluster
       const chosen = client.hasDefaultLogger ? undefined : client.cluster.logger
@@ -92,7 +91,8 @@ export class RunningInstance {
     if (settings.groupProtocol === 'streams') checkStreamsGroupUse(this.instance)
     if (settings.stateCleanupDirMaxAgeMs >= 0)
       await this.instance.directory?.removeOutdatedTasks(settings.stateCleanupDirMaxAgeMs)
-    await client.retrying(() => prepareTopics(this.instance))
+    const prepare = () => client.retrying(() => prepareTopics(this.instance))
+    await (settings.waitsForBrokers ? retryUntilClosed(prepare, this.#parts) : prepare())
     // It may have to wait for a broker that is down, which must not delay the start.
     reportOrphanedChangelogs(this.instance).catch((error: unknown) => {
       if (!this.#isStopping) this.instance.logger.warn({ error }, 'could not look for changelogs without a store')

@@ -122,6 +122,24 @@ export const settingTable = {
   'errors.dead.letter.queue.topic.name': optionalText(
     'The topic that receives input records that failed. Same as `deadLetterTopic`.',
   ),
+  'failed.record.effects': choice(
+    ['keep', 'discard'],
+    'keep',
+    'With `discard`, a record that becomes a dead letter leaves no write and no result in its task. If that is not possible, its dead letter says so, and is not replayed.',
+  ),
+  'waits.for.outages': flag(
+    false,
+    'Whether a task waits and repeats the record if an asynchronous function fails because of an outage, instead of calling the exception handler.',
+  ),
+  'consecutive.dead.letters.max': optionalWhole(
+    { min: 1 },
+    'After this many dead letters of asynchronous functions without a success, a task retries its next failing record instead. By default there is no limit.',
+  ),
+  'strict.json': flag(
+    false,
+    'Whether `json()` rejects a value that JSON cannot hold, such as `NaN`, in stores and topics.',
+  ),
+  'waits.for.brokers': flag(false, 'Whether `start` waits without a limit until the brokers can be reached.'),
   'state.dir': optionalText('The directory for state stores. The default is inside the temporary directory.'),
   'state.cleanup.delay.ms': whole(
     600_000,
@@ -186,5 +204,25 @@ export const streamsDefaults: DefaultsTables = {
     'task.on.gap': { value: 'stop', risk: 'A task goes on after it has missed records or lost state.' },
     'event.time.header': { value: 'all', risk: 'Retention deletes the results of old events early.' },
     'task.time.alignment': { value: true, risk: 'Windows skip the records of a slow partition as late.' },
+    'failed.record.effects': {
+      value: 'discard',
+      risk: 'A replayed dead letter counts twice, or is dropped as a duplicate.',
+    },
+    'waits.for.outages': {
+      value: true,
+      risk: 'During an outage, good records become dead letters, or the thread fails.',
+    },
+    'strict.json': { value: true, risk: '`json()` stores `NaN` as `null`, and a `Map` as `{}`.' },
+    'waits.for.brokers': { value: true, risk: 'An application that starts before its brokers fails.' },
+  },
+  'safe-v2': {
+    'consecutive.dead.letters.max': {
+      value: 25,
+      risk: 'A fault of the application can move a whole topic to the dead letter topic.',
+    },
+    'task.timeout.ms': {
+      value: 2 ** 31 - 1,
+      risk: 'An outage of the brokers or of a schema registry ends the application.',
+    },
   },
 }

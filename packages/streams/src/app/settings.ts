@@ -45,7 +45,7 @@ export type KeyPlacement = (
 
 /** The options of a Streams application. Kafka's settings are accepted in camelCase or under their own names. */
 export interface StreamsOptions
-  extends Partial<Omit<TaskSettings, 'maxTimestampAheadMs'>>,
+  extends Partial<Omit<TaskSettings, keyof ConfigOf<typeof settingTable>>>,
     OptionsOf<typeof settingTable> {
   /** The id of the application: its group id, and the prefix of its internal topics. */
   readonly applicationId: string
@@ -138,6 +138,10 @@ function parse(options: StreamsOptions): AppSettings {
       deadLetterTopic: config.errorsDeadLetterQueueTopicName,
       lateRecordTopic: config.lateRecordsTopicName,
       maxTimestampAheadMs: config.maxTimestampAheadMs,
+      failedRecordEffects: config.failedRecordEffects,
+      waitsForOutages: config.waitsForOutages,
+      consecutiveDeadLettersMax: config.consecutiveDeadLettersMax,
+      strictJson: config.strictJson,
       ...Object.fromEntries(given),
     },
     host: parseEndpoint(config.applicationServer ?? ''),

@@ -56,6 +56,8 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
    * and the value is discarded when they roll back.
    */
   sharedInThread<T>(create: () => T): T
+  /** Reports that the current record has changed state which the operator keeps outside of its stores. */
+  noteWrite(): void
   /** Runs `act` once, at the next commit, after the caches have flushed. */
   beforeCommit(act: () => MaybePromise<void>): void
   /**

@@ -1,20 +1,39 @@
+import type { RecordHeader } from '@ottla/protocol/record'
 import type { RecordToProcess, RecordToWrite } from './task-host.ts'
 
+const PREFIX = '__streams.errors.'
+
+/** The reasons why a replay of a dead letter would count its record twice, or would not repeat what has failed. */
+export const unreplayable = {
+  delayed: 'the step failed on an update that a cache, a buffer or a window had delayed',
+  withoutInput: 'the step failed without an input record, in a punctuation, a timer or at the close of a window',
+  kept: 'the record has changed a store or written a result, which was kept',
+} as const
+
 /** Builds a dead letter: the failed input record plus error headers, which are named as in Kafka Streams. */
-export function deadLetterOf(topic: string, source: RecordToProcess, error: unknown): RecordToWrite {
+export function deadLetterOf(topic: string, source: RecordToProcess | undefined, error: unknown): RecordToWrite {
   const { name, message, stack } = error instanceof Error ? error : new Error(String(error))
   const reasons = {
     exception: name,
     message,
     stacktrace: stack ?? message,
-    topic: source.topic,
-    partition: String(source.partition),
-    offset: String(source.offset),
+    ...(source && { topic: source.topic, partition: String(source.partition), offset: String(source.offset) }),
   }
-  const headers = Object.entries(reasons).map(([key, text]) => ({
-    key: `__streams.errors.${key}`,
-    value: Buffer.from(text),
-  }))
-  const { key, value, timestamp } = source
-  return { topic, partition: undefined, key, value, timestamp, headers: [...source.headers, ...headers] }
+  const headers = Object.entries(reasons).map(([key, text]) => errorHeader(key, text))
+  const { key = null, value = null, timestamp, headers: own = [] } = source ?? {}
+  return { topic, partition: undefined, key, value, timestamp, headers: [...own, ...headers] }
+}
+
+/** Adds the header that keeps `ottla dead-letters replay` from sending a dead letter. */
+export function markUnreplayable(letter: RecordToWrite, reason: string): RecordToWrite {
+  return { ...letter, headers: [...letter.headers, errorHeader('unreplayable', reason)] }
+}
+
+/** Adds the names of the steps that have skipped a late record. */
+export function withSteps(letter: RecordToWrite, steps: Iterable<string>): RecordToWrite {
+  return { ...letter, headers: [...letter.headers, errorHeader('steps', [...steps].join(','))] }
+}
+
+function errorHeader(name: string, text: string): RecordHeader {
+  return { key: PREFIX + name, value: Buffer.from(text) }
 }

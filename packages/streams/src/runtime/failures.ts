@@ -1,13 +1,19 @@
-import { AssertionError, messageOf } from '@ottla/platform'
+import { messageOf } from '@ottla/platform'
 import { StreamsError, type StreamsErrorKind } from '../errors.ts'
 import { isPromise } from '../maybe-promise.ts'
 import { ProcessingFailure } from '../operators/processing-failure.ts'
 import { notSynchronous } from '../operators/synchronous.ts'
 import { toBytes } from '../serde-calls.ts'
 import { deadLetterOf } from './dead-letters.ts'
-import type { DeadLetter, FailedRecord, FailureHandler } from './settings.ts'
-import type { RecordToProcess, RecordToWrite } from './task-host.ts'
-import type { TaskWork } from './task-work.ts'
+import type { Skip } from './setbacks.ts'
+import type { DeadLetter, FailedRecord, FailureHandler, TaskSettings } from './settings.ts'
+import type { RecordToProcess, RecordToWrite, TaskHost } from './task-host.ts'
+
+export interface FailingTask {
+  readonly id: string
+  readonly host: TaskHost
+  readonly settings: TaskSettings
+}
 
 export interface Failure {
   readonly kind: StreamsErrorKind
@@ -18,22 +24,19 @@ export interface Failure {
   readonly error: unknown
 }
 
-/** Calls the exception handler and writes the dead letters. Throws unless the handler skips the record. */
-export function handleFailure(task: TaskWork, handler: FailureHandler, failure: Failure): void {
+/** Calls the exception handler, and returns its decision to skip the record. Otherwise writes the dead letters and throws. */
+export function decideFailure(task: FailingTask, handler: FailureHandler, failure: Failure): Skip {
   const { kind, what, source, error } = failure
-  // A bug is not the fault of the record, and may have left the stores wrong.
-  if (error instanceof AssertionError) throw error
-  const { deadLetterTopic } = task.settings
+  const { deadLetterTopic, failedRecordEffects } = task.settings
   const place = source === undefined ? '' : ` at ${source.topic}-${source.partition}, offset ${source.offset}`
   const message = `${what}${place}: ${messageOf(error)}`
-  const { response, letters } = callHandler(handler, failedRecord(task.id, failure), error, message)
-  if (letters !== undefined) for (const letter of letters) task.host.send(letter)
-  else if (deadLetterTopic !== undefined && source !== undefined) {
-    task.host.send(deadLetterOf(deadLetterTopic, source, error))
-  }
-  if (response === 'fail') throw new ProcessingFailure(kind, message, { cause: error })
-  task.droppedCount++
-  task.host.warn(`${what}${place}; skipping the record`, error)
+  const { response, letters: own } = callHandler(handler, failedRecord(task.id, failure), error, message)
+  // Kafka Streams writes no dead letter for a failure without an input record.
+  const hasLetter = deadLetterTopic !== undefined && (source !== undefined || failedRecordEffects === 'discard')
+  const letters = own ?? (hasLetter ? [deadLetterOf(deadLetterTopic, source, error)] : [])
+  if (response === 'continue') return { letters, warning: `${what}${place}; skipping the record`, error }
+  for (const letter of letters) task.host.send(letter)
+  throw new ProcessingFailure(kind, message, { cause: error })
 }
 
 /**

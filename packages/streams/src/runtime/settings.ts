@@ -69,6 +69,17 @@ export interface TaskSettings {
   readonly productionExceptionHandler: FailureHandler
   /** The topic that receives the input records of failures. */
   readonly deadLetterTopic?: string | undefined
+  /**
+   * What becomes of the writes that a record has made before it became a dead letter. With `discard`, it leaves none in
+   * its task, or its dead letter says that it must not be replayed. Default: `keep`, as in Kafka Streams.
+   */
+  readonly failedRecordEffects?: 'keep' | 'discard' | undefined
+  /** Whether `json()` rejects a value that JSON cannot hold, in stores and topics. */
+  readonly strictJson?: boolean | undefined
+  /** Whether a task waits if an asynchronous function fails because of an outage. */
+  readonly waitsForOutages?: boolean | undefined
+  /** The most dead letters that the asynchronous functions of a task may cause without a success in between. */
+  readonly consecutiveDeadLettersMax?: number | undefined
   /** Input records with a timestamp further ahead of the wall clock are skipped. By default there is no limit. */
   readonly maxTimestampAheadMs?: number | undefined
   /** The topic that receives the input records that were late or too far ahead. */

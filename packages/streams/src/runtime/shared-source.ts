@@ -17,12 +17,14 @@ type RecordsByStream = Map<string, AnyRecord>
 /** Reads a topic once for each of its streams. The value of the resulting record is a `RecordsByStream`. */
 export class SharedSource extends Source {
   readonly #streams: readonly { readonly node: SourceNode; readonly source: Source }[]
+  readonly #outcomes: TaskWork['outcomes']
   readonly #selfJoins: Topology['selfJoinedStreams']
 
   constructor(topic: string, first: { node: SourceNode; step: Step }, task: TaskWork, topology: Topology) {
     super(topic, first, task)
     const nodes = [first.node, ...topology.laterStreams.get(first.node.name)!]
     this.#streams = nodes.map((node) => ({ node, source: new Source(topic, { ...first, node }, task) }))
+    this.#outcomes = task.outcomes
     this.#selfJoins = topology.selfJoinedStreams
   }
 
@@ -31,6 +33,7 @@ export class SharedSource extends Source {
     /** The record that sets the task's time. Another extractor than the first stream's could make that time jump. */
     let timed: AnyRecord | undefined
     const read = inOrder(this.#streams, ({ node, source }) => {
+      if (this.#outcomes.lastUnread === bare) return
       if (source.partitionTime < 0) source.partitionTime = this.partitionTime
       return whenReady(source.read(bare), (record) => {
         if (node.timestamps === this.#streams[0]!.node.timestamps) timed ??= record
@@ -38,6 +41,7 @@ export class SharedSource extends Source {
       })
     })
     return whenReady(read, () => {
+      if (this.#outcomes.lastUnread === bare) return undefined
       for (const [left, right] of this.#selfJoins) {
         if (isDeepStrictEqual(records.get(left), records.get(right))) continue
         throw new StreamsError(

@@ -112,7 +112,8 @@ export class Sink implements Processor<unknown, unknown> {
   }
 
   #send(record: SinkRecord): void {
-    const { host } = this.#task
+    const { host, outcomes } = this.#task
+    outcomes.hasEffects = true
     const { target, key, value } = record
     target.recordCount++
     target.byteCount += (key?.length ?? 0) + (value?.length ?? 0)
@@ -129,6 +130,7 @@ export class Sink implements Processor<unknown, unknown> {
     if (known !== undefined) return known
     if (isPromise(topic)) throw notSynchronous(`the topic function of ${this.#node.name}`, topic)
     const internal = this.#task.isInternalTopic(topic) && { isInternal: true }
+    const strict = this.#task.settings.strictJson === true && { strictJson: true }
     const target: Target = {
       topic,
       step: this.#node.name,
@@ -136,8 +138,8 @@ export class Sink implements Processor<unknown, unknown> {
       isInternal: internal !== false,
       recordCount: 0,
       byteCount: 0,
-      keyContext: { topic, part: 'key', ...internal },
-      valueContext: { topic, part: 'value', ...internal },
+      keyContext: { topic, part: 'key', ...internal, ...strict },
+      valueContext: { topic, part: 'value', ...internal, ...strict },
       onRejected: (source, error) => this.#task.rejected(target, source, error),
     }
     this.#targets.set(topic, target)

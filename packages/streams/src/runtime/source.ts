@@ -10,7 +10,6 @@ import type { Step } from './step.ts'
 import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 import { failOnInvalidTimestamp } from './timestamps.ts'
-import { divertUntimely } from './untimely-records.ts'
 
 /** Deserializes the records of one input topic and extracts their timestamps. */
 export class Source {
@@ -131,11 +130,8 @@ export class Source {
     const message = `the record at ${bare.topic}-${bare.partition}, offset ${bare.offset}, has the timestamp ${timestamp}, which is more than max.timestamp.ahead.ms (${limitMs}) in the future`
     task.droppedCount++
     task.host.reportAhead?.(message)
-    divertUntimely(
-      task,
-      { reason: 'ahead', message, taskId: task.id, step: this.step.name, key, value, timestamp },
-      bare,
-    )
+    const skipped = { reason: 'ahead', message, taskId: task.id, step: this.step.name, key, value, timestamp } as const
+    task.outcomes.divert(skipped, bare, undefined)
     return true
   }
 }

@@ -15,7 +15,6 @@ import { retryDuringOutage } from './outages.ts'
 import { RecordTimes } from './record-times.ts'
 import type { RecordToProcess } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
-import { divertUntimely } from './untimely-records.ts'
 
 type AnyRecord = StreamRecord<unknown, unknown>
 
@@ -203,7 +202,7 @@ export class Step implements OperatorContext<unknown, unknown> {
     this.#lastLate = this.processedCount
     task.lateCount++
     const message = `its window had closed: its timestamp is ${timestamp}, and the stream time is ${streamTime}`
-    divertUntimely(task, { reason: 'late', message, taskId, step, key, value, timestamp }, diverted)
+    task.outcomes.divert({ reason: 'late', message, taskId, step, key, value, timestamp }, diverted, task.subject)
   }
 
   get recordContext(): RecordContext {
@@ -234,6 +233,10 @@ export class Step implements OperatorContext<unknown, unknown> {
     return shared.get(this.name) as T
   }
 
+  noteWrite(): void {
+    this.task.outcomes.hasEffects = true
+  }
+
   beforeCommit(act: () => MaybePromise<void>): void {
     this.task.beforeCommit.push(act)
   }
@@ -242,7 +245,7 @@ export class Step implements OperatorContext<unknown, unknown> {
     return this.task.runFor(record, () => {
       try {
         const done = act()
-        if (isPromise(done)) return done.catch((error: unknown) => this.task.failed(this.name, error))
+        if (isPromise(done)) return done.catch((error: unknown) => this.task.failed(this.name, error, true))
       } catch (error) {
         this.task.failed(this.name, error)
       }
@@ -261,14 +264,14 @@ export class Step implements OperatorContext<unknown, unknown> {
     try {
       await done
     } catch (error) {
-      this.task.failed(this.name, error)
+      this.task.failed(this.name, error, true)
     } finally {
       this.task.current = before
     }
   }
 
   #forwardFrom(index: number, record: AnyRecord): MaybePromise<void> {
-    for (let next = index; next < this.children.length; next++) {
+    for (let next = index; next < this.children.length && !this.task.outcomes.isAbandoned; next++) {
       const done = this.children[next]!.process(record)
       if (isPromise(done)) return done.then(() => this.#forwardFrom(next + 1, record))
     }

@@ -1,27 +1,11 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
 import type { StoreHost } from '../state/store-builder.ts'
+import type { RecordToProcess, RecordToWrite } from './bare-records.ts'
+import type { Setbacks } from './setbacks.ts'
 import type { DroppedRecord } from './settings.ts'
 
-/** A serialized record, as it is read from or written to a broker. */
-export interface BareRecord {
-  readonly topic: string
-  readonly key: Uint8Array | null
-  readonly value: Uint8Array | null
-  readonly headers: RecordHeader[]
-}
-
-export interface RecordToProcess extends BareRecord {
-  readonly partition: number
-  readonly offset: number
-  readonly timestamp: number
-}
-
-export interface RecordToWrite extends BareRecord {
-  /** The target partition. If undefined, the producer chooses. */
-  readonly partition: number | undefined
-  readonly timestamp: number | undefined
-}
+export type { RecordToProcess, RecordToWrite }
 
 export type Serialized = Uint8Array | string | null
 
@@ -76,6 +60,10 @@ export interface TaskHost extends StoreHost {
   partitionCount(topic: string): MaybePromise<number>
   /** The outages of serdes that the task waits for, by the part that waits. */
   readonly outages?: Map<unknown, { readonly reason: string; readonly sinceMs: number }>
+  /** What the task's thread remembers of failures. */
+  readonly setbacks?: Setbacks
+  /** True if a `Rollback` takes back all uncommitted results and writes to stores, and nothing else. */
+  readonly canUndo?: boolean
   /** Backs off during a serde outage and returns the delay. Returns undefined if the task must give up. */
   waitForRetry?(waitedMs: number, error: unknown, failureCount: number): Promise<number | undefined>
   /** Logs a warning, such as for a dropped or skipped record. */

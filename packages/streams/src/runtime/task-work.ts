@@ -3,6 +3,7 @@ import type { Cancellable, Schedule } from '../processor.ts'
 import type { RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
 import type { EventTime } from './event-time.ts'
+import type { RecordOutcomes } from './record-outcomes.ts'
 import type { TaskSettings } from './settings.ts'
 import type { RecordToProcess, SinkTopic, TaskHost } from './task-host.ts'
 
@@ -18,6 +19,9 @@ export interface TaskWork {
   readonly recordWithoutSource: RecordContext
   readonly metadata: RecordMetadata | undefined
   readonly time: EventTime
+  readonly outcomes: RecordOutcomes
+  /** The input record or the delayed update that the steps are working on, if any. */
+  readonly subject: object | undefined
   /** The serialized input record, or undefined in a punctuation. */
   readonly sourceRecord: RecordToProcess | undefined
   readonly sinkTopics: SinkTopic[]
@@ -36,7 +40,7 @@ export interface TaskWork {
   waitFor(work: Promise<void>): void
   schedule(step: string, schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable
   /** Passes an error to the processing exception handler. Returns if the record is skipped, and throws otherwise. */
-  failed(step: string, error: unknown): void
+  failed(step: string, error: unknown, isAsynchronous?: boolean): void
   /** Like `failed`, for an input record that cannot be deserialized. */
   notRead(step: string, source: RecordToProcess, error: unknown): undefined
   /** Like `failed`, for an input record whose timestamp extractor has thrown. */

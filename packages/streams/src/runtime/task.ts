@@ -11,12 +11,14 @@ import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state/state-store.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
+import { unreplayable } from './dead-letters.ts'
 import { EventTime, type InputTimes } from './event-time.ts'
-import { handleFailure } from './failures.ts'
 import { LiveRecord } from './live-record.ts'
 import { retryDuringOutage } from './outages.ts'
 import { ProcessorStep } from './processor-step.ts'
 import { Punctuations } from './punctuations.ts'
+import { RecordOutcomes } from './record-outcomes.ts'
+import { Rollback } from './setbacks.ts'
 import { fail, logAndContinue, type TaskSettings } from './settings.ts'
 import { SharedSource, selectStream } from './shared-source.ts'
 import { Sink } from './sink.ts'
@@ -56,6 +58,7 @@ export class Task implements StoreContext, TaskWork {
   readonly shared = new Map<object, unknown>()
   readonly beforeCommit: (() => MaybePromise<void>)[] = []
   readonly time: EventTime
+  readonly outcomes: RecordOutcomes = new RecordOutcomes(this)
   readonly liveRecord: RecordContext = new LiveRecord(this)
   droppedCount = 0
   lateCount = 0
@@ -77,8 +80,8 @@ export class Task implements StoreContext, TaskWork {
   /** True if caches and buffers must keep the input record's bytes, because a later failure may need them. */
   readonly #keepsSources: boolean
   #source: RecordToProcess | undefined
-  /** The origin of an update that was delayed in a cache or buffer. It applies while `#source` is undefined. */
-  #delayedMetadata: RecordMetadata | undefined
+  /** The context of an update that was delayed in a cache or buffer. It applies while `#source` is undefined. */
+  #delayed: RecordContext | undefined
   #newestLoggedMs = -1
   #sourceBytes: RecordContext['sourceBytes']
   readonly #waitingFor: Promise<void>[] = []
@@ -164,9 +167,25 @@ export class Task implements StoreContext, TaskWork {
   processRead(source: Source, bare: RecordToProcess, record: StreamRecord<unknown, unknown>): MaybePromise<void> {
     this.#source = bare
     this.#sourceBytes = undefined
+    const { outcomes } = this
+    if (!outcomes.begin(bare)) return
     this.advanceTo(record.timestamp)
     source.step.times.add(record.timestamp)
-    return this.#settled(source.step.process(record))
+    const done = this.#settled(source.step.process(record))
+    if (done !== undefined) return done.then(outcomes.endLater)
+    outcomes.end()
+  }
+
+  noteWrite(): void {
+    this.outcomes.hasEffects = true
+  }
+
+  get strictJson(): boolean {
+    return this.settings.strictJson === true
+  }
+
+  get subject(): object | undefined {
+    return this.#source ?? this.#delayed
   }
 
   /** Notes that the task has input with this timestamp. */
@@ -184,12 +203,12 @@ export class Task implements StoreContext, TaskWork {
 
   /** Like `metadata`, but it may keep the record's batch in memory. */
   get origin(): RecordMetadata | undefined {
-    return this.#source ?? this.#delayedMetadata
+    return this.#source ?? this.#delayed?.metadata
   }
 
   get metadata(): RecordMetadata | undefined {
     const source = this.#source
-    if (source === undefined) return this.#delayedMetadata
+    if (source === undefined) return this.#delayed?.metadata
     return { topic: source.topic, partition: source.partition, offset: source.offset }
   }
 
@@ -200,8 +219,8 @@ export class Task implements StoreContext, TaskWork {
     // saved metadata and bytes.
     const { timestamp, headers } = this.record
     const { topic, partition, offset } = this.metadata
-    const bytes = this.#sourceBytes
-    return { topic, partition, offset, timestamp, key: bytes?.key ?? null, value: bytes?.value ?? null, headers }
+    const { key = null, value = null } = this.#sourceBytes ?? {}
+    return { topic, partition, offset, timestamp, key, value, headers, isDelayed: true }
   }
 
   /** Runs the stream-time punctuations that are due. */
@@ -265,36 +284,50 @@ export class Task implements StoreContext, TaskWork {
       : this.#byWallClock.add(schedule, schedule.startAt ?? this.host.now() + schedule.every, run)
   }
 
-  failed(step: string, error: unknown): void {
-    if (endsTask(error)) throw error
+  failed(step: string, error: unknown, isAsynchronous = false): void {
+    const isAwaited = isAsynchronous && this.outcomes.canWait && error instanceof TransientError
+    if (endsTask(error) && !isAwaited) throw error
     const source = this.sourceRecord
     const isTombstone = error instanceof TypeError && this.#source?.value === null
     const what = `the step ${step} failed${isTombstone ? " on a tombstone (see the stream's option `tombstones`)" : ''}`
-    handleFailure(this, this.settings.processingExceptionHandler, { kind: 'processing', step, what, source, error })
+    const failure = { kind: 'processing', step, what, source, error } as const
+    this.outcomes.fail(this.settings.processingExceptionHandler, failure, isAsynchronous)
   }
 
   notRead(step: string, source: RecordToProcess, error: unknown): undefined {
     const what = `${step} could not read a record`
-    handleFailure(this, this.settings.deserializationExceptionHandler, { kind: 'serde', step, what, source, error })
+    this.outcomes.failUnread(this.settings.deserializationExceptionHandler, {
+      kind: 'serde',
+      step,
+      what,
+      source,
+      error,
+    })
   }
 
   notTimed(step: string, source: RecordToProcess, error: unknown): void {
     // An extractor such as `failOnInvalidTimestamp` is itself the user's choice to fail.
     if (endsTask(error) || error instanceof StreamsError) throw error
     const what = `the timestamp extractor of ${step} failed`
-    handleFailure(this, this.settings.processingExceptionHandler, { kind: 'processing', step, what, source, error })
+    this.outcomes.failUnread(this.settings.processingExceptionHandler, {
+      kind: 'processing',
+      step,
+      what,
+      source,
+      error,
+    })
   }
 
   notWritten(step: string, topic: string, error: unknown): void {
     if (endsTask(error)) throw error
     const handler = this.settings.productionExceptionHandler
     const what = `${step} could not write a record to ${topic}`
-    handleFailure(this, handler, { kind: 'serde', step, what, source: this.sourceRecord, error })
+    this.outcomes.fail(handler, { kind: 'serde', step, what, source: this.sourceRecord, error })
   }
 
   rejected({ step, topic }: SinkTopic, source: RecordToProcess | undefined, error: unknown): void {
     const what = `${topic} rejected the result of ${step} for the record`
-    handleFailure(this, this.settings.productionExceptionHandler, { kind: 'production', step, what, source, error })
+    this.outcomes.fail(this.settings.productionExceptionHandler, { kind: 'production', step, what, source, error })
   }
 
   topicName(name: string): string {
@@ -336,6 +369,7 @@ export class Task implements StoreContext, TaskWork {
 
   log(store: string, { key, value, timestamp, headers }: ChangelogRecord): void {
     const topic = this.#loggedTopics.get(store)
+    this.noteWrite()
     // A write from `init` belongs to no record, so it gets the wall-clock time.
     const time = timestamp === -1 && this.current === undefined ? undefined : timestamp
     if (this.host.writesOwnTimes && timestamp !== undefined && timestamp > this.#newestLoggedMs) {
@@ -360,16 +394,17 @@ export class Task implements StoreContext, TaskWork {
 
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void> {
     const { current } = this
-    const metadata = this.#delayedMetadata
+    const delayed = this.#delayed
     const source = this.#source
     const sourceBytes = this.#sourceBytes
     this.#source = undefined
     this.#sourceBytes = record.sourceBytes
     this.current = new StreamRecord(null, null, record.timestamp, record.headers)
-    this.#delayedMetadata = record.metadata
+    this.#delayed = record
     return whenReady(act(), () => {
+      this.outcomes.writeLate(record, unreplayable.delayed)
       this.current = current
-      this.#delayedMetadata = metadata
+      this.#delayed = delayed
       this.#source = source
       this.#sourceBytes = sourceBytes
     })
@@ -385,7 +420,7 @@ export class Task implements StoreContext, TaskWork {
     this.mayHaveWritten = true
     // Any record that the action forwards or stores gets this timestamp.
     this.current = new StreamRecord(null, null, timestamp)
-    this.#delayedMetadata = undefined
+    this.#delayed = undefined
     this.#source = undefined
     this.#sourceBytes = undefined
     const done = () => {
@@ -393,7 +428,7 @@ export class Task implements StoreContext, TaskWork {
     }
     try {
       const work = act()
-      if (isPromise(work)) return work.catch((error: unknown) => this.failed(step, error)).finally(done)
+      if (isPromise(work)) return work.catch((error: unknown) => this.failed(step, error, true)).finally(done)
     } catch (error) {
       this.failed(step, error)
     }
@@ -474,7 +509,7 @@ export class Task implements StoreContext, TaskWork {
 
 /** Returns whether an error is unrelated to the current record, so that no exception handler may skip it. */
 function endsTask(error: unknown): boolean {
-  return error instanceof ProcessingFailure || error instanceof StateFailure || error instanceof TransientError
+  return [ProcessingFailure, StateFailure, TransientError, Rollback].some((kind) => error instanceof kind)
 }
 
 function copyOf(bytes: Uint8Array | null): Uint8Array | null {

@@ -10,6 +10,7 @@ import type { RetainingSerde } from './retaining-serde.ts'
 import { fromRowKey, type RowKey, type RowRange, toRowKey } from './rows/rows.ts'
 import type { StoredRows } from './rows/stored-rows.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext, StoreWatcher } from './state-store.ts'
+import { valueContextOf } from './state-store.ts'
 import type { StoreUsage } from './store-usage.ts'
 import { readStoredHeaders } from './stored-headers.ts'
 import type { ValueForm } from './value-form.ts'
@@ -42,6 +43,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   readonly #form: ValueForm<E>
   readonly #storesHeaders: boolean
   #context: StoreContext | undefined
+  #valueContext = valueContextOf('', undefined)
   /** The last key that was serialized, and its bytes. An aggregate reads and then writes the same key. */
   #lastKey: K | undefined
   #lastRowKey: RowKey | undefined
@@ -56,7 +58,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
     this.#storesHeaders = form.name === 'headers'
     this.#key = this.bindSerde(key, form)
     this.#form = form.serde.usesHeaders ? { ...form, ...form.withSerde?.(this.bindSerde(form.serde, form)) } : form
-    rows.serialize = (entry) => this.#form.toRow(entry as E, this.topic)!
+    rows.serialize = (entry) => this.#form.toRow(entry as E, this.#valueContext)!
   }
 
   get isCached(): boolean {
@@ -66,6 +68,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   init(context: StoreContext): void {
     this.topic = context.changelogTopic(this.name)
     this.#context = context
+    this.#valueContext = valueContextOf(this.topic, context)
     this.rows.init(context)
   }
 
@@ -185,7 +188,7 @@ export abstract class SerdeStore<K, LookupKey, E> implements StateStore {
   protected putRow(rowKey: RowKey, entry: E | null): void {
     const canRetain = entry !== null && this.#form.canRetain?.(entry)
     if (canRetain && this.rows.retain(this.rows.findChange(rowKey), entry)) return
-    const row = entry === null ? null : this.#form.toRow(entry, this.topic)
+    const row = entry === null ? null : this.#form.toRow(entry, this.#valueContext)
     const headers = entry === null ? this.#lastKeyHeaders : undefined
     const record = headers && this.#context && { ...this.#context.record, headers }
     this.rows.put(rowKey, row, canRetain && row !== null ? entry : undefined, record)

@@ -1,3 +1,4 @@
+import type { SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
 import type { RecordMetadata } from '../record.ts'
@@ -25,6 +26,10 @@ export interface StoreContext {
   log(store: string, record: ChangelogRecord): void
   /** Reports the current record as late, because a store has ignored a write for a time that has expired. */
   reportExpired?(store: string, timestamp: number, isVersioned?: boolean): void
+  /** Reports a change that is not logged at once. If its record becomes a dead letter, the task must undo it. */
+  noteWrite?(): void
+  /** True if `json()` must reject a value that JSON cannot hold. */
+  readonly strictJson?: boolean
   warn?(message: string): void
   /** Runs `act` in the context of another record than the current one. */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
@@ -34,6 +39,11 @@ export interface StoreContext {
   readonly cacheRoom: CacheRoom
   /** The clock for store latencies. Without it, they are not measured. */
   readonly monotonicMs?: (() => number) | undefined
+}
+
+/** Returns the context in which a store serializes its values. */
+export function valueContextOf(topic: string, context: StoreContext | undefined): SerdeContext {
+  return context?.strictJson ? { topic, part: 'value', strictJson: true } : { topic, part: 'value' }
 }
 
 /** A serialized record of a store's changelog. A null value is a deletion. */

@@ -1,4 +1,4 @@
-import type { Serde } from '@ottla/client'
+import type { Serde, SerdeContext } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { allocate, copyBytes, readInt64, writeInt64 } from '../bytes.ts'
 import { deserializeNow, serializeNow } from '../serde-calls.ts'
@@ -40,7 +40,7 @@ export interface ValueForm<E> {
   readonly canRetain?: ((entry: E) => boolean) | undefined
   /** Creates the format with another serde. A format that stores headers does not have it. */
   withSerde?(serde: Serde<unknown>): ValueForm<E>
-  toRow(entry: E, topic: string): Uint8Array | null
+  toRow(entry: E, context: SerdeContext): Uint8Array | null
   fromRow(row: Uint8Array, topic: string): E
   toLogged(row: Uint8Array | null, record: RecordContext): LoggedForm
   /** Converts a changelog record to the bytes that the store keeps. */
@@ -56,7 +56,7 @@ export function plainForm<V>(serde: Serde<V>): ValueForm<V> {
     name: 'plain',
     serde,
     withSerde: (other) => plainForm(other as Serde<V>),
-    toRow: (value, topic) => serializeNow(serde, value, { topic, part: 'value' }),
+    toRow: (value, context) => serializeNow(serde, value, context),
     fromRow: (row, topic) => deserializeNow(serde, row, { topic, part: 'value' }),
     toLogged: (row, { timestamp }) => ({ value: row, timestamp, headers: NO_HEADERS }),
     fromLogged: (value) => value,
@@ -73,8 +73,8 @@ export function timestampedForm<V>(serde: RetainingSerde<V>): ValueForm<ValueAnd
     serde,
     withSerde: (other) => timestampedForm(other as Serde<V>),
     canRetain: serde.canRetain && (({ value }) => value !== null && serde.canRetain!(value)),
-    toRow: ({ value, timestamp }, topic) => {
-      const bytes = serializeNow(serde, value, { topic, part: 'value' })
+    toRow: ({ value, timestamp }, context) => {
+      const bytes = serializeNow(serde, value, context)
       return bytes === null ? null : withTimestamp(bytes, timestamp)
     },
     fromRow: (row, topic) => ({
@@ -97,11 +97,11 @@ export function headersForm<V>(serde: Serde<V>): ValueForm<ValueTimestampHeaders
   return {
     name: 'headers',
     serde,
-    toRow: ({ value, timestamp, headers }, topic) => {
+    toRow: ({ value, timestamp, headers }, context) => {
       // A schema registry serde replaces the header that names the schema. The changed headers are stored, because the
       // serde needs them to read the value.
       const written = [...headers]
-      const bytes = serializeNow(serde, value, { topic, part: 'value' }, written)
+      const bytes = serializeNow(serde, value, context, written)
       return bytes === null ? null : Buffer.concat([writeStoredHeaders(written), withTimestamp(bytes, timestamp)])
     },
     fromRow: (row, topic) => {
@@ -127,7 +127,7 @@ export function sessionHeadersForm<V>(serde: Serde<V>): ValueForm<AggregationWit
   return {
     name: form.name,
     serde,
-    toRow: ({ aggregation, headers }, topic) => form.toRow({ value: aggregation, timestamp: 0, headers }, topic),
+    toRow: ({ aggregation, headers }, context) => form.toRow({ value: aggregation, timestamp: 0, headers }, context),
     fromRow: (row, topic) => {
       const { value, headers } = form.fromRow(row, topic)
       return { aggregation: value, headers }

@@ -9,6 +9,7 @@ import { MemoryRows } from './rows/memory-rows.ts'
 import { fromRowKey, type RowKey, toRowKey } from './rows/rows.ts'
 import { rowKeyOf } from './serde-store.ts'
 import type { ChangelogRecord, StateStore, StoreContext, StoreWatcher } from './state-store.ts'
+import { valueContextOf } from './state-store.ts'
 import type { StoreBuilder } from './store-builder.ts'
 import type { PutOutcome, TableStore } from './table-store.ts'
 import type { ValueAndTimestamp } from './value-form.ts'
@@ -108,8 +109,9 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
   }
 
   put(key: K, value: V | null, timestamp: number): VersionPlace {
-    const bytes = value === null ? null : serializeNow(this.#value, value, { topic: this.#topic, part: 'value' })
+    const bytes = value === null ? null : serializeNow(this.#value, value, valueContextOf(this.#topic, this.#context))
     const rowKey = rowKeyOf(this.#key, key, this.#topic)
+    this.#context?.noteWrite?.()
     if (this.#isLogged) {
       const record = { key: Buffer.from(rowKey, 'latin1'), value: bytes, timestamp, headers: [] }
       this.#context!.log(this.name, record)

@@ -75,6 +75,18 @@ export class Scene {
     return values
   }
 
+  /** Returns the committed records of a topic's first partition, with their headers as strings. */
+  async readRecords(topic: string) {
+    const records = []
+    const range = { topic, partition: 0, from: 'earliest', until: 'end', isolation: 'read-committed' } as const
+    const asText = (bytes: Uint8Array | null) => bytes && Buffer.from(bytes).toString()
+    for await (const record of this.client.read(range)) {
+      const headers = Object.fromEntries(record.headers.map(({ key, value }) => [key, asText(value)]))
+      records.push({ key: asText(record.key), value: asText(record.value), headers })
+    }
+    return records
+  }
+
   async until(condition: () => boolean | Promise<boolean>): Promise<void> {
     const deadlineMs = this.world.nowMs + 60_000
     while (!(await condition())) {

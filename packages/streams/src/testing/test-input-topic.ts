@@ -2,7 +2,7 @@ import type { Topic } from '@ottla/client'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { type Duration, toMs } from '../duration.ts'
 import { whenReady } from '../maybe-promise.ts'
-import type { BareRecord } from '../runtime/task-host.ts'
+import type { BareRecord } from '../runtime/bare-records.ts'
 import { serialize } from '../serde-calls.ts'
 
 /** A serialized input record for `TopologyTestDriver.pipe`. */

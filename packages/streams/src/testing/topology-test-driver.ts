@@ -6,6 +6,7 @@ import { rejectMisspelt } from '../option-names.ts'
 import { instanceView, Queryable } from '../query/queryable.ts'
 import { GLOBAL_PARTITION } from '../query/state-query.ts'
 import type { InstanceView, LocalStore } from '../runtime/instance-view.ts'
+import { Rollback, Setbacks } from '../runtime/setbacks.ts'
 import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
 import { Task } from '../runtime/task.ts'
 import type { RecordToProcess, RecordToWrite } from '../runtime/task-host.ts'
@@ -18,7 +19,8 @@ import { TestOutputTopic } from './test-output-topic.ts'
 import { WaitingRecords } from './waiting-records.ts'
 
 /** Options of a `TopologyTestDriver`. The application id defaults to `test`. */
-export interface TestDriverOptions extends Partial<TaskSettings> {
+export interface TestDriverOptions
+  extends Partial<Omit<TaskSettings, 'waitsForOutages' | 'consecutiveDeadLettersMax'>> {
   readonly applicationId?: string
   /** The initial wall-clock time. Default: 0. */
   readonly startMs?: number
@@ -65,6 +67,9 @@ export class TopologyTestDriver extends Queryable {
   readonly #waiting = new WaitingRecords()
   /** The records of input topics that serve as the changelog of their table. */
   readonly #sourceChangelogs: RecordToPipe[] = []
+  readonly #setbacks = new Setbacks()
+  /** The writes of a record that may yet become a dead letter. */
+  #undoable: RecordToWrite[] | undefined
   #now: number
   #isPrepared = false
   #isClosed = false
@@ -79,6 +84,8 @@ export class TopologyTestDriver extends Queryable {
       'applicationId',
       'startMs',
       'maxTimestampAheadMs',
+      'failedRecordEffects',
+      'strictJson',
       ...Object.keys(defaultTaskSettings),
       ...optionalTaskSettings,
     ]
@@ -94,6 +101,8 @@ export class TopologyTestDriver extends Queryable {
       now: () => this.#now,
       partitionCount: () => 1,
       warn: () => {},
+      setbacks: this.#setbacks,
+      canUndo: [...topology.stores.values()].every(({ builder, sourceTopic }) => builder.changelog ?? sourceTopic),
       send: (record: RecordToWrite) => this.#take(record),
     }
     const subtopologies = subtopologiesOf(topology)
@@ -181,8 +190,11 @@ export class TopologyTestDriver extends Queryable {
    */
   async restart(): Promise<void> {
     await this.commit()
-    const previous = this.#task
-    previous.close()
+    await this.#replaceTask(this.#task)
+  }
+
+  async #replaceTask(previous: Pick<Task, 'streamTime' | 'processorMetadata'>): Promise<void> {
+    this.#task.close()
     const task = this.#newTask()
     this.#task = task
     task.initStores()
@@ -267,9 +279,6 @@ export class TopologyTestDriver extends Queryable {
     const offset = this.#offsets.get(record.topic) ?? 0
     this.#offsets.set(record.topic, offset + 1)
     this.#waiting.add({ ...record, partition: 0, offset })
-    for (const { sourceTopic, isGlobal } of this.#topology.stores.values()) {
-      if (sourceTopic === record.topic && !isGlobal) this.#sourceChangelogs.push(record)
-    }
   }
 
   #processWaiting(commit: boolean): MaybePromise<void> {
@@ -281,11 +290,42 @@ export class TopologyTestDriver extends Queryable {
 
   #process(record: RecordToProcess, commit: boolean): MaybePromise<void> {
     if (this.#globals?.reads(record.topic)) return this.#globals.process(record)
-    const punctuated = whenReady(this.#task.process(record), () => this.#task.punctuateByStreamTime())
+    const isUndoable = this.#task.settings.failedRecordEffects === 'discard'
+    const processed = isUndoable ? this.#processUndoably(record) : this.#task.process(record)
+    const punctuated = whenReady(processed, () => {
+      for (const { sourceTopic, isGlobal } of this.#topology.stores.values()) {
+        if (sourceTopic === record.topic && !isGlobal) this.#sourceChangelogs.push(record)
+      }
+      return this.#task.punctuateByStreamTime()
+    })
     return whenReady(punctuated, () => (commit ? this.#task.flush() : undefined))
   }
 
+  /** Processes a record in a transaction of its own. */
+  async #processUndoably(record: RecordToProcess): Promise<void> {
+    await this.#task.flush()
+    const committed = { streamTime: this.#task.streamTime, processorMetadata: new Map(this.#task.processorMetadata) }
+    const writes: RecordToWrite[] = []
+    this.#undoable = writes
+    try {
+      await this.#task.process(record)
+    } catch (error) {
+      if (!(error instanceof Rollback)) throw error
+      writes.length = 0
+      await this.#replaceTask(committed)
+      await this.#task.process(record)
+      this.#setbacks.markCommitted()
+    } finally {
+      this.#undoable = undefined
+      for (const write of writes) this.#take(write)
+    }
+  }
+
   #take(record: RecordToWrite): void {
+    if (this.#undoable !== undefined) {
+      this.#undoable.push(record)
+      return
+    }
     this.#written.push({ ...record, index: this.#written.length })
     if (this.#task.reads(record.topic) || this.#globals?.reads(record.topic)) {
       this.#enqueue({ ...record, timestamp: record.timestamp ?? this.#now })

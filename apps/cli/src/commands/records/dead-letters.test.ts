@@ -38,6 +38,15 @@ it.each(['__connect.errors.', '__streams.errors.', 'x-original-'])(
   },
 )
 
+it('skips the dead letters that Streams has marked as unreplayable', async () => {
+  const mark = { key: '__streams.errors.unreplayable', value: 'a cache had delayed the update' }
+  const [good, marked] = ['good', 'marked'].map((value) => failed({ value }, '__streams.errors.', 'sums'))
+  const ofTimer = { value: null, partition: 0, headers: [mark] }
+  await kafka.topic('sums', 1)
+  await kafka.topic('sums.dead', 1, [good!, { ...marked!, headers: [...marked!.headers!, mark] }, ofTimer])
+  expect(await run('replay', 'sums.dead')).toMatchObject({ replayed: 1, skipped: 2 })
+})
+
 it('does not count the dead letters of a topic that was created again as replayed', async () => {
   const { admin } = kafka.client
   const create = () => kafka.topic('jobs.dead', 1, [failed({ value: 'a' }, '__dlq.errors.', 'jobs')])

@@ -80,7 +80,10 @@ async function replay(topic: string, options: ReplayOptions): Promise<void> {
       }))
       .filter(({ count }) => count > 0)
     const skipped = chosen.reduce((sum, { withoutRecord }) => sum + withoutRecord, 0)
-    if (skipped > 0) process.stderr.write(`skipping ${skipped} dead letters that have no copy of the failed record\n`)
+    if (skipped > 0)
+      process.stderr.write(
+        `skipping ${skipped} dead letters that have no copy of the failed record, or are marked as unreplayable\n`,
+      )
     const plan = { ...summary, sources: targets.map(({ source }) => source), to, isRepeat }
     await checkReplay(client, plan)
     const data = { topic, dryRun, targets, skipped, replayed: 0, rejected: 0 }

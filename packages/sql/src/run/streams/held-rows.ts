@@ -144,7 +144,13 @@ export class HeldRows {
   }
 
   emitDue(): MaybePromise<void> {
-    if (this.#earliestMs < this.#clock.time - this.#graceMs) return forwardAll(this.#context, this.#releaseDue())
+    if (this.#earliestMs < this.#clock.time - this.#graceMs) return this.#forwardDue()
+  }
+
+  /** A row that fails is not the fault of the record that has made it due. */
+  #forwardDue(): MaybePromise<void> {
+    const context = this.#context
+    return context.runFor(context.recordContext, () => forwardAll(context, this.#releaseDue()))
   }
 
   /** Rows are deleted after their results were forwarded, so that a crash in between repeats them instead of losing them. */

@@ -121,6 +121,7 @@ export function toStreamsOptions(
       applicationServer: host && formatHost(host),
       numStandbyReplicas: settings.get('ksql.streams.num.standby.replicas'),
       numStreamThreads: settings.get('ksql.streams.num.stream.threads'),
+      failedRecordEffects: settings.get('ksql.streams.failed.record.effects'),
       deadLetterTopic: settings.get('ksql.streams.errors.dead.letter.queue.topic.name'),
     }),
     commitIntervalMs:

@@ -20,6 +20,7 @@ export const sqlDefaults: DefaultsTables = {
       value: 'stop',
       risk: 'A query goes on after it has missed records or changed a value.',
     },
+    'ksql.streams.failed.record.effects': { value: 'discard', risk: 'A replayed dead letter counts twice.' },
     'ksql.streams.auto.offset.reset': { value: 'earliest', risk: 'The records before the start are skipped.' },
     'ksql.streams.consumer.isolation.level': {
       value: 'read_committed',

@@ -330,6 +330,11 @@ export const querySettings = {
     'continue',
     'With `stop`, a persistent query stops at a certain gap, such as input that was deleted before it was read, until the gap is acknowledged.',
   ),
+  'ksql.streams.failed.record.effects': choice(
+    ['keep', 'discard'],
+    'keep',
+    'With `discard`, a record that becomes a dead letter leaves no state and no result. If that is not possible, its dead letter says so, and is not replayed.',
+  ),
   'ksql.streams.commit.interval.ms': optionalWhole(
     { min: 0, max: 600_000 },
     'The time between commits, which also emit the cached results of aggregates. The default is 2000, or 100 with `exactly_once_v2`.',

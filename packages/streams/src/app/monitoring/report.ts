@@ -58,7 +58,7 @@ export interface TaskReport {
   readonly watermark: number | null
   /** The partition for which the watermark or a stream-table join waits, if any. */
   readonly heldBy: { readonly topic: string; readonly partition: number } | null
-  /** Set while the task waits for a service that a serde needs, such as a schema registry. */
+  /** Set while the task waits for a service that a serde or an asynchronous function needs. */
   readonly outage?: { readonly reason: string; readonly sinceMs: number }
   /** The records that the task has skipped as late since it was opened. */
   readonly lateRecords: number
@@ -117,7 +117,9 @@ export function threadReport({ name, state, tasks }: StreamThread): ThreadReport
 function taskReport(local: LocalTask): TaskReport {
   const { task, role, sensors, assigned, input, changelogs } = local
   const table = input?.partitions.find(({ isAwaited }) => isAwaited)
-  const [outage] = role === 'active' ? (task.host.outages?.values() ?? []) : []
+  const { wait } = task.outcomes
+  const [ofSerde] = role === 'active' ? (task.host.outages?.values() ?? []) : []
+  const outage = wait === undefined ? ofSerde : { reason: wait.reason, sinceMs: wait.sinceMs }
   return {
     ...(outage && { outage }),
     id: task.id,

@@ -137,6 +137,7 @@ export class InputMerge {
     this.#ready = []
     for (const entry of this.#entries) {
       const { partition } = entry
+      if (entry.input.task.outcomes.mustWait()) return 'drained'
       const reading = partition.readHead()
       if (reading !== undefined) return reading
       if (partition.outage !== undefined) return this.#backOff(entry)
@@ -222,5 +223,5 @@ export class InputMerge {
 
 /** This is a separate function because a closure in the loop over records would allocate its scope for every record. */
 function punctuateAfter(processing: Promise<void>, task: Task): Promise<void> {
-  return processing.then(() => task.punctuateByStreamTime())
+  return processing.then(() => (task.outcomes.isStalled ? undefined : task.punctuateByStreamTime()))
 }

@@ -100,14 +100,15 @@ export class InputPartition implements TopicPartition {
     this.lastTimestamp = record.timestamp
     if (record.timestamp > this.partitionTime) this.partitionTime = record.timestamp
     this.placement?.sample(bare, record.key)
-    this.cursor.pass()
     const processing = task.processRead(this.source, bare, record)
-    if (processing !== undefined) return this.#finishLater(processing, bare.offset)
+    if (processing !== undefined) return this.#finishLater(processing, bare.offset, task)
+    this.cursor.pass()
   }
 
-  async #finishLater(processing: Promise<void>, offset: number): Promise<void> {
+  async #finishLater(processing: Promise<void>, offset: number, task: Task): Promise<void> {
     this.pendingOffset = offset
     await processing
+    if (!task.outcomes.isStalled) this.cursor.pass()
     this.pendingOffset = undefined
   }
 

@@ -4,7 +4,7 @@ import { ProcessingFailure } from '../../operators/processing-failure.ts'
 import type { TaskHost } from '../../runtime/task-host.ts'
 import type { Instance } from '../instance.ts'
 
-export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult' | 'threadState'> {
+export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult' | 'threadState' | 'setbacks'> {
   /** Returns whether the thread has to stop or rebalance, and so cannot wait for a serde to become available. */
   readonly isInterrupted: () => boolean
 }
@@ -18,7 +18,7 @@ const LATE_WARNING_INTERVAL_MS = 10_000
 
 /** Connects a task to the brokers and to its state on disk. `state` is undefined only for a task without stores. */
 export function instanceHost(
-  { client, settings, logger }: Instance,
+  { client, settings, logger, topology }: Instance,
   state: TaskState | undefined,
   { isInterrupted, ...output }: TaskOutput,
 ): TaskHost {
@@ -43,6 +43,10 @@ export function instanceHost(
     waitForRetry,
     writesOwnTimes: settings.eventTimeHeader !== 'none',
     outages: new Map(),
+    // A rollback would also take committed writes from a store without a changelog.
+    canUndo:
+      settings.isExactlyOnce &&
+      [...topology.stores.values()].every(({ builder, sourceTopic }) => builder.changelog ?? sourceTopic),
     applicationId: settings.applicationId,
     cacheMaxBytes: settings.task.cacheMaxBytes,
     persistentRows: (name) => state!.persistentRows(name),

@@ -4,6 +4,7 @@ import { assert } from '@ottla/platform'
 import { RUNNING } from '../../assignment/subscription-info.ts'
 import type { TaskState } from '../../disk/task-state.ts'
 import { TaskSensors } from '../../metrics/sensors.ts'
+import type { Setbacks } from '../../runtime/setbacks.ts'
 import { Task } from '../../runtime/task.ts'
 import { REBUILD } from '../gaps.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
@@ -32,7 +33,7 @@ export interface ThreadParts {
   readonly wakeup: Wakeup
   readonly inputFeeds: PartitionFeeds
   readonly changelogFeeds: PartitionFeeds
-  readonly output: TaskOutput
+  readonly output: TaskOutput & { readonly setbacks: Setbacks }
   readonly writes: WriteProgress
 }
 

@@ -56,6 +56,11 @@ export class TaskInput {
     })
   }
 
+  /** True if the task has processed a record, or has none to process. */
+  get hasBegun(): boolean {
+    return this.processedCount > 0 || this.partitions.every(({ lag }) => lag === 0)
+  }
+
   get hasUncommitted(): boolean {
     return (
       this.task.time.hasUncommitted ||

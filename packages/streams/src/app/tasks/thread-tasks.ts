@@ -57,6 +57,7 @@ export class ThreadTasks {
     for (const id of this.#assigned.keys()) {
       const local = this.open.get(id)
       if (local?.input === undefined || local.task.hasClockWork || local.task.time.isHeldBack) return false
+      if (local.task.outcomes.wait !== undefined) return false
       if (local.input.partitions.some(({ lag, head }) => lag !== 0 || head !== undefined)) return false
     }
     return true
@@ -109,6 +110,7 @@ export class ThreadTasks {
       if (!isKept || task.task.cacheRoom.usedBytes > 0) closing.push(task)
     }
     await this.#close(closing, true)
+    this.#parts.output.setbacks.keepOnly((id) => this.#assigned.get(id)?.isActive === true)
   }
 
   /** Closes the tasks that have uncommitted or corrupt state. They reopen from their checkpoints. */
@@ -181,7 +183,7 @@ export class ThreadTasks {
   async punctuate(): Promise<void> {
     const { clock } = this.#parts.instance.client
     for (const { task, sensors } of this.running) {
-      if (task.hasClockWork) {
+      if (task.hasClockWork && !task.outcomes.mustWait()) {
         const before = { count: task.punctuationCount, ms: clock.monotonicMs() }
         await task.punctuateByWallClock()
         const elapsedMs = clock.monotonicMs() - before.ms

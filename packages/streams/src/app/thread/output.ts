@@ -4,6 +4,7 @@ import { messageOf, noteSituation } from '@ottla/platform'
 import { type ErrorName, KafkaError } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
 import { StreamsError } from '../../errors.ts'
+import { Rollback } from '../../runtime/setbacks.ts'
 import { fail, handlesRejections } from '../../runtime/settings.ts'
 import type { RecordToWrite, SinkRecord } from '../../runtime/task-host.ts'
 import { sizeOfHeaders } from '../../state/record-context.ts'
@@ -271,9 +272,17 @@ export class Output {
     } catch (error) {
       const outcomes =
         error instanceof PartialSendError ? error.outcomes : (records ?? [undefined]).map(() => ({ error }))
+      // One rollback serves all rejected records of the chunk.
+      let rollback: Rollback | undefined
       for (const [index, outcome] of outcomes.entries()) {
-        if ('error' in outcome) this.#handleRejected(topic, records?.[index], outcome.error)
+        try {
+          if ('error' in outcome) this.#handleRejected(topic, records?.[index], outcome.error)
+        } catch (thrown) {
+          if (!(thrown instanceof Rollback)) throw thrown
+          rollback = thrown
+        }
       }
+      if (rollback !== undefined) throw rollback
     }
   }
 

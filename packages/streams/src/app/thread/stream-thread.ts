@@ -3,6 +3,7 @@ import { AssertionError } from '@ottla/platform'
 import { StreamsError } from '../../errors.ts'
 import { type ThreadSensors, threadSensors } from '../../metrics/sensors.ts'
 import type { HostPartitions } from '../../runtime/instance-view.ts'
+import { Rollback, Setbacks } from '../../runtime/setbacks.ts'
 import { ClassicTaskGroup } from '../group/classic-task-group.ts'
 import { StreamsTaskGroup } from '../group/streams-task-group.ts'
 import type { GroupChange } from '../group/task-group.ts'
@@ -136,6 +137,7 @@ export class StreamThread {
         config: { ...settings.consumer, isolationLevel: 'read_committed' },
       }),
       output: {
+        setbacks: new Setbacks(),
         send: (record) => this.#output!.send(record),
         sendResult: (record, isBorrowed) => this.#output!.sendResult(record, isBorrowed),
         threadState: () => this.#output!.shared,
@@ -237,6 +239,7 @@ export class StreamThread {
     const isIdle =
       this.tasks.areAllRunning && running.every(({ input }) => input!.partitions.every(({ lag }) => lag === 0))
     if (isIdle || this.sensors.commit.total > commitsBefore) this.#failingSinceMs = undefined
+    if (isCommitted) this.#parts.output.setbacks.markCommitted((id) => this.tasks.open.get(id)?.input?.hasBegun === true)
     return isCommitted
   }
 
@@ -254,6 +257,7 @@ export class StreamThread {
   }
 
   async #recover(error: unknown): Promise<void> {
+    if (error instanceof Rollback) return this.#rollBack(error)
     if (!isRecoverable(error)) throw error
     const { client, settings } = this.#instance
     this.#failingSinceMs ??= client.clock.monotonicMs()
@@ -271,6 +275,7 @@ export class StreamThread {
    */
   async #rollBack(error: unknown): Promise<void> {
     this.#instance.logger.warn({ thread: this.name, error }, 'rolling the active tasks back to their last commit')
+    this.#parts.output.setbacks.markRolledBack()
     await this.tasks.rollBack()
     await this.#discardOutput()
   }

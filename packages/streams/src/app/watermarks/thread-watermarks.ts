@@ -54,6 +54,7 @@ export class ThreadWatermarks {
     for (const local of tasks) {
       const { task } = local
       const { time } = task
+      if (task.outcomes.mustWait()) continue
       const inputs = this.#watermarkOf(local)
       local.heldBy = inputs.heldBy
       if (!time.isHeldBack && inputs.time > time.watermark) time.raise(inputs.time)

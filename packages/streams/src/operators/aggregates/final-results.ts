@@ -97,9 +97,11 @@ export class FinalResults<K, A> {
     if (closeTime <= emittedUntil) return
     const closed = this.#closedBetween(emittedUntil, closeTime)
     this.#progress.set(this.#store, closeTime)
+    const context = this.#context
+    // A result that fails is not the fault of the record that has closed its window.
     return inOrder(closed, ({ key, value, timestamp }) =>
-      this.#context.forward(
-        new StreamRecord(key, { newValue: value, oldValue: null, isLatest: true }, timestamp, headers),
+      context.runFor(context.recordContext, () =>
+        context.forward(new StreamRecord(key, { newValue: value, oldValue: null, isLatest: true }, timestamp, headers)),
       ),
     )
   }

@@ -49,6 +49,7 @@ export function preaggregating<K, V, A>(
       const found = open.get(key)
       const aggregate = add(key, value, found === undefined ? begin() : found.aggregate)
       if (isPromise(aggregate)) throw notSynchronous(`the aggregator of ${context.name}`, aggregate)
+      context.noteWrite()
       if (found !== undefined) {
         found.aggregate = aggregate
         found.timestamp = Math.max(found.timestamp, timestamp)

@@ -8,6 +8,7 @@ import { fromRowKey, type RowKey, type RowTable, toRowKey } from '../rows/rows.t
 import { StoredRows } from '../rows/stored-rows.ts'
 import { rowKeyOf } from '../serde-store.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state-store.ts'
+import { valueContextOf } from '../state-store.ts'
 import type { StoreBuilder } from '../store-builder.ts'
 import { int32Bytes, nextSequence, sequenceOf, TIME_SIZE, timeAt, timeBytes } from '../time-key.ts'
 
@@ -74,7 +75,7 @@ export class JoinBuffer<K, V> implements StateStore {
     const headers = [...record.headers]
     const rowKey = rowKeyOf(this.#options.key, key, this.#topic, headers)
     const bytes =
-      serializeNow(this.#options.value, value, { topic: this.#topic, part: 'value' }, headers) ?? new Uint8Array()
+      serializeNow(this.#options.value, value, valueContextOf(this.#topic, this.#context), headers) ?? new Uint8Array()
     const size = Buffer.alloc(4)
     size.writeInt32BE(bytes.length)
     const recordContext = this.#context!.recordWithoutSource ?? this.#context!.record

@@ -16,6 +16,7 @@ import { fromRowKey, type RowKey, toRowKey } from '../rows/rows.ts'
 import { SortedKeys } from '../rows/sorted-keys.ts'
 import { rowKeyOf } from '../serde-store.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state-store.ts'
+import { valueContextOf } from '../state-store.ts'
 import type { StoreBuilder } from '../store-builder.ts'
 import type { StoreUsage } from '../store-usage.ts'
 import { TIME_SIZE, timeAt, timeBytes } from '../time-key.ts'
@@ -100,13 +101,16 @@ export class SuppressionBuffer<K, V> implements StateStore {
     const rowKey = rowKeyOf(this.#options.key, key, this.#topic, headers)
     const bytesOf = (value: V | null, written = headers) => {
       const bytes =
-        value === null ? null : serializeNow(this.#options.value, value, { topic: this.#topic, part: 'value' }, written)
+        value === null
+          ? null
+          : serializeNow(this.#options.value, value, valueContextOf(this.#topic, this.#context), written)
       // The bytes are copied because a view would keep the serde's whole buffer pool alive.
       return bytes === null ? null : new Uint8Array(bytes)
     }
     // The format has one set of headers, which describes the new value if there is one.
     const oldValue = bytesOf(change.oldValue, change.newValue === null ? headers : [...headers])
     const before = this.#waiting.get(rowKey)
+    this.#context!.noteWrite?.()
     this.#hold(rowKey, {
       time: before?.time ?? time,
       prior: before === undefined ? oldValue : before.prior,

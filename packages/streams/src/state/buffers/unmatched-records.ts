@@ -8,6 +8,7 @@ import { fromRowKey, type RowKey, toRowKey } from '../rows/rows.ts'
 import { StoredRows } from '../rows/stored-rows.ts'
 import { rowKeyOf } from '../serde-store.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state-store.ts'
+import { valueContextOf } from '../state-store.ts'
 import type { StoreBuilder } from '../store-builder.ts'
 import { TIME_SIZE, timeAt, timeBytes } from '../time-key.ts'
 
@@ -40,6 +41,7 @@ export class UnmatchedRecords<K> implements StateStore {
   readonly isPersistent: boolean
   readonly #rows: StoredRows
   #options: UnmatchedRecordsOptions<K>
+  #context: StoreContext | undefined
   #topic = ''
   /** The topic name passed to the right serde, which determines its subject in a schema registry. */
   #rightTopic = ''
@@ -73,6 +75,7 @@ export class UnmatchedRecords<K> implements StateStore {
   init(context: StoreContext): void {
     this.#topic = context.changelogTopic(this.name)
     this.#rightTopic = this.#topic
+    this.#context = context
     this.#rows.init(context)
     const { key, left, right } = this.#options
     const bind = <T>(serde: Serde<T>) => withCurrentHeaders(serde, () => context.record)
@@ -175,6 +178,6 @@ export class UnmatchedRecords<K> implements StateStore {
   }
 
   #contextOf(isLeft: boolean): SerdeContext {
-    return { topic: isLeft ? this.#topic : this.#rightTopic, part: 'value' }
+    return valueContextOf(isLeft ? this.#topic : this.#rightTopic, this.#context)
   }
 }

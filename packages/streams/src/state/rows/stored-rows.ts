@@ -120,6 +120,7 @@ export class StoredRows {
     if (change === undefined || !this.#cache.retain(change, entry, this.#context!.liveRecord ?? this.#context!.record))
       return false
     this.counts.put++
+    this.#context!.noteWrite?.()
     return true
   }
 
@@ -135,6 +136,7 @@ export class StoredRows {
   /** `entry` is the row as an object that the cache may keep. `record` replaces the current record's context. */
   put(key: RowKey, row: Uint8Array | null, entry?: unknown, record?: RecordContext): void {
     const startMs = this.#startOf(row === null ? this.counts.delete++ : this.counts.put++)
+    this.#context?.noteWrite?.()
     if (this.isCached) this.#hold(key, row, entry, record)
     else {
       this.#write(key, row)

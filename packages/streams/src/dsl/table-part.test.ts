@@ -1,8 +1,8 @@
 import { string, topic } from '@ottla/client'
 import { expect, it } from 'vitest'
-import { TopologyTestDriver } from '../../testing/topology-test-driver.ts'
-import { StreamsBuilder } from '../streams-builder.ts'
-import type { KTable } from './table.ts'
+import { TopologyTestDriver } from '../testing/topology-test-driver.ts'
+import type { KTable } from './classes/table.ts'
+import { StreamsBuilder } from './streams-builder.ts'
 
 const text = (name: string) => topic(name, { key: string(), value: string() })
 const versioned = { store: 'versioned', history: '1h', value: string() } as const

@@ -1,0 +1,222 @@
+import { AssertionError, isTransientFailure, messageOf, noteSituation } from '@ottla/platform'
+import { StreamsError } from '../errors.ts'
+import { deadLetterOf, markUnreplayable, unreplayable, withSteps } from './dead-letters.ts'
+import { decideFailure, type FailingTask, type Failure } from './failures.ts'
+import { Rollback, type Skip, type TaskWait } from './setbacks.ts'
+import type { FailureHandler, UntimelyRecord } from './settings.ts'
+import type { RecordToProcess, RecordToWrite } from './task-host.ts'
+
+interface Owner extends FailingTask {
+  /** The current input record, or the origin of a delayed update. */
+  readonly origin: object | undefined
+  droppedCount: number
+  isCommitRequested: boolean
+}
+
+/** What has gone wrong with the record that is being processed. */
+type Verdict = { readonly kind: 'skip'; readonly skip: Skip } | { readonly kind: 'wait'; readonly error: unknown }
+
+interface LateLetter {
+  readonly letter: RecordToWrite
+  /** The value that `untimelyRecordHandler` has chosen. */
+  readonly replacement: string | undefined
+  readonly steps: Set<string>
+}
+
+/**
+ * Decides what becomes of the records of a task that fail or are late. The decision for an input record is carried out
+ * when all steps have finished with it, because only then is it known whether it has had an effect. See
+ * docs/internals/streams-failures.md.
+ */
+export class RecordOutcomes {
+  /** True if the current record has changed a store or written a result. */
+  hasEffects = false
+  /** True if the last record has met an outage, and must be processed again. */
+  isStalled = false
+  /** The last record that a deserializer has failed on, and whose dead letter promises that it has had no effect. */
+  lastUnread: RecordToProcess | undefined
+  readonly #task: Owner
+  #record: RecordToProcess | undefined
+  #verdict: Verdict | undefined
+  /** The late letters that are not written yet, by the input record or the delayed update that they are about. */
+  readonly #late = new Map<object, LateLetter[]>()
+
+  constructor(task: Owner) {
+    this.#task = task
+  }
+
+  /** True if the current record's remaining branches need not run. Those of a delayed update do. */
+  get isAbandoned(): boolean {
+    return this.#verdict !== undefined && this.#task.origin === this.#record
+  }
+
+  /** True if the task waits for the outages of asynchronous functions. That of the global stores has no thread to do so. */
+  get canWait(): boolean {
+    return this.#task.settings.waitsForOutages === true && this.#task.host.setbacks !== undefined
+  }
+
+  get wait(): TaskWait | undefined {
+    return this.#task.host.setbacks?.waits.get(this.#task.id)
+  }
+
+  /** Returns whether the task has to wait before it does any work. If not, the caller must try that work. */
+  mustWait(): boolean {
+    const { setbacks, monotonicMs } = this.#task.host
+    const wait = setbacks?.waits.size ? this.wait : undefined
+    if (wait?.retryAtMs === undefined) return false
+    if (monotonicMs!() < wait.retryAtMs) return true
+    wait.retryAtMs = undefined
+    return false
+  }
+
+  /** Begins an input record. Returns false if it has failed before a rollback, and is now set aside. */
+  begin(record: RecordToProcess): boolean {
+    this.hasEffects = false
+    this.isStalled = false
+    this.#verdict = undefined
+    const skip = this.#task.host.setbacks?.takeSkip(record)
+    if (skip === undefined) {
+      this.#record = record
+      return true
+    }
+    this.skip(skip)
+    // The next rollback then does not repeat the records up to this one.
+    this.#task.isCommitRequested = true
+    return false
+  }
+
+  /** Ends an input record. Throws a `Rollback` if it has failed after an effect. */
+  end(): void {
+    const record = this.#record!
+    this.#record = undefined
+    if (this.#verdict !== undefined) this.#carryOut(record, this.#verdict)
+    else if (this.#late.size > 0) this.writeLate(record, this.hasEffects ? unreplayable.kept : undefined)
+  }
+
+  /** Like `end`, for a record that has waited for an asynchronous function. */
+  readonly endLater = (): void => {
+    if (this.#verdict === undefined) this.#task.host.setbacks?.deadLetterRuns.delete(this.#task.id)
+    this.end()
+  }
+
+  /** Handles the failure of a step. Throws unless the record is skipped or retried. */
+  fail(handler: FailureHandler, failure: Failure, isAsynchronous = false): void {
+    const { source, error } = failure
+    // A bug is not the fault of the record, and may have left the stores wrong.
+    if (error instanceof AssertionError) throw error
+    const isCurrent = source !== undefined && source === this.#record
+    if (isCurrent && this.#verdict !== undefined) return
+    const isOutage = isAsynchronous && this.canWait && isTransientFailure(error)
+    const verdict: Verdict = isOutage ? { kind: 'wait', error } : this.#judge(handler, failure, isAsynchronous)
+    if (verdict.kind === 'skip' && !this.#isolates(verdict.skip)) this.skip(verdict.skip)
+    else if (isCurrent) this.#verdict = verdict
+    else if (verdict.kind === 'wait') this.#wait(verdict.error, true)
+    else if (source === undefined) this.skip(verdict.skip, unreplayable.withoutInput)
+    else if (source.isDelayed) this.skip(verdict.skip, unreplayable.delayed)
+    // The brokers have rejected a result, and it is no longer known what else its record has done.
+    else this.#skipAfterEffects(source, verdict.skip)
+  }
+
+  /** Handles a record that could not be read, and so has reached no step. */
+  failUnread(handler: FailureHandler, failure: Failure): void {
+    if (failure.error instanceof AssertionError) throw failure.error
+    const skip = decideFailure(this.#task, handler, failure)
+    if (this.#isolates(skip)) this.lastUnread = failure.source
+    this.skip(skip)
+  }
+
+  /** Writes the dead letters of a record, and counts it. `reason` says why they must not be replayed. */
+  skip({ letters, warning, error }: Skip, reason?: string): void {
+    const task = this.#task
+    for (const letter of letters) task.host.send(reason === undefined ? letter : markUnreplayable(letter, reason))
+    task.droppedCount++
+    task.host.warn(warning, error)
+  }
+
+  /**
+   * Passes a record that was skipped because of its time to the handler, and to the topic for such records. The letters
+   * of one `subject` wait for `writeLate`, so that each lists all steps that have skipped it.
+   */
+  divert(record: UntimelyRecord, source: RecordToProcess | undefined, subject: object | undefined): void {
+    const { lateRecordTopic, untimelyRecordHandler } = this.#task.settings
+    const replacement = untimelyRecordHandler?.(record)
+    if (lateRecordTopic === undefined || source === undefined) return
+    // Between records, the last one is still the task's subject, but nothing would write its letters.
+    const owner = subject === source && source !== this.#record ? undefined : subject
+    const letters = (owner && this.#late.get(owner)) ?? []
+    // Equal replacements from one step are different rows of the record.
+    const known = letters.find(
+      (one) => one.replacement === replacement && (replacement === undefined || !one.steps.has(record.step)),
+    )
+    if (known !== undefined) {
+      known.steps.add(record.step)
+      return
+    }
+    const dead = deadLetterOf(lateRecordTopic, source, new StreamsError('processing', record.message))
+    // The topic might reject the record's own timestamp, or delete the record at once.
+    const letter = {
+      ...dead,
+      timestamp: undefined,
+      ...(replacement !== undefined && { key: null, value: Buffer.from(replacement) }),
+    }
+    letters.push({ letter, replacement, steps: new Set([record.step]) })
+    if (owner === undefined) this.#task.host.send(withSteps(letter, [record.step]))
+    else this.#late.set(owner, letters)
+  }
+
+  writeLate(owner: object, reason: string | undefined): void {
+    if (this.#late.size === 0) return
+    const { host, settings } = this.#task
+    const isMarked = reason !== undefined && settings.failedRecordEffects === 'discard'
+    for (const { letter, steps } of this.#late.get(owner) ?? [])
+      host.send(withSteps(isMarked ? markUnreplayable(letter, reason) : letter, steps))
+    this.#late.delete(owner)
+  }
+
+  #isolates({ letters }: Skip): boolean {
+    return this.#task.settings.failedRecordEffects === 'discard' && letters.length > 0
+  }
+
+  #judge(handler: FailureHandler, failure: Failure, isAsynchronous: boolean): Verdict {
+    const { id, host, settings } = this.#task
+    const skip = decideFailure(this.#task, handler, failure)
+    const runs = host.setbacks?.deadLetterRuns
+    const limit = settings.consecutiveDeadLettersMax
+    if (!isAsynchronous || limit === undefined || runs === undefined || skip.letters.length === 0)
+      return { kind: 'skip', skip }
+    const count = runs.get(id) ?? 0
+    if (count < limit) {
+      runs.set(id, count + 1)
+      return { kind: 'skip', skip }
+    }
+    const text = `${limit} consecutive records became dead letters (consecutive.dead.letters.max), so ${failure.step} retries the next one. Fix the cause, or restart to allow as many again: ${messageOf(failure.error)}`
+    return { kind: 'wait', error: new StreamsError('processing', text, { cause: failure.error }) }
+  }
+
+  #carryOut(record: RecordToProcess, verdict: Verdict): void {
+    this.#verdict = undefined
+    this.#late.delete(record)
+    if (verdict.kind === 'wait') this.#wait(verdict.error, this.hasEffects)
+    else if (this.hasEffects) this.#skipAfterEffects(record, verdict.skip)
+    else this.skip(verdict.skip)
+  }
+
+  #skipAfterEffects(record: RecordToProcess, skip: Skip): void {
+    const { setbacks, canUndo } = this.#task.host
+    if (setbacks === undefined || !canUndo) {
+      this.skip(skip, unreplayable.kept)
+      return
+    }
+    noteSituation('dead-letter-rolls-back')
+    setbacks.skipNextTime(record, skip)
+    throw new Rollback(skip.warning, { cause: skip.error })
+  }
+
+  #wait(error: unknown, hasEffects: boolean): void {
+    const { id, host } = this.#task
+    const backoffMs = host.setbacks!.wait(id, error, { wallMs: host.now(), monotonicMs: host.monotonicMs!() })
+    host.warn(`the task ${id} waits for a service, and retries in ${Math.round(backoffMs)} ms`, error)
+    if (hasEffects) throw new Rollback(messageOf(error), { cause: error })
+    this.isStalled = true
+  }
+}

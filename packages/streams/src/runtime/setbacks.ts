@@ -1,0 +1,81 @@
+import { backoffAfter, messageOf, OUTAGE_BACKOFF } from '@ottla/platform'
+import type { RecordMetadata } from '../record.ts'
+import type { RecordToWrite } from './bare-records.ts'
+
+/** Makes the thread discard its uncommitted work and repeat it. `Setbacks` has what must go differently then. */
+export class Rollback extends Error {
+  override readonly name = 'Rollback'
+}
+
+/** The decision to skip a record. */
+export interface Skip {
+  readonly letters: readonly RecordToWrite[]
+  readonly warning: string
+  readonly error: unknown
+}
+
+/** The wait of a task whose asynchronous function has failed because of an outage. */
+export interface TaskWait {
+  readonly reason: string
+  readonly sinceMs: number
+  readonly failureCount: number
+  /** On the monotonic clock. It is undefined once the task has tried again. */
+  retryAtMs: number | undefined
+}
+
+/** What a thread has learnt from failures. Unlike its tasks, this survives a rollback. */
+export class Setbacks {
+  /** By task id. */
+  readonly waits = new Map<string, TaskWait>()
+  /** The number of dead letters of asynchronous functions since their last success, by task id. */
+  readonly deadLetterRuns = new Map<string, number>()
+  /** The records to set aside without processing them, by their positions. */
+  readonly #skips = new Map<string, Skip>()
+  /** The positions of those whose dead letters are in the open transaction. */
+  readonly #written = new Set<string>()
+
+  skipNextTime(record: RecordMetadata, skip: Skip): void {
+    this.#skips.set(positionOf(record), skip)
+  }
+
+  takeSkip(record: RecordMetadata): Skip | undefined {
+    if (this.#skips.size === 0) return undefined
+    const position = positionOf(record)
+    const skip = this.#skips.get(position)
+    if (skip !== undefined) this.#written.add(position)
+    return skip
+  }
+
+  /** Starts or extends the wait of a task, and returns its length. */
+  wait(taskId: string, error: unknown, now: { readonly wallMs: number; readonly monotonicMs: number }): number {
+    const { sinceMs = now.wallMs, failureCount: before = 0 } = this.waits.get(taskId) ?? {}
+    const failureCount = before + 1
+    const backoffMs = backoffAfter(failureCount, OUTAGE_BACKOFF)
+    this.waits.set(taskId, { reason: messageOf(error), sinceMs, failureCount, retryAtMs: now.monotonicMs + backoffMs })
+    return backoffMs
+  }
+
+  /** `hasResumed` returns whether a task has got as far as its input, which takes a while after a rollback. */
+  markCommitted(hasResumed: (taskId: string) => boolean = () => true): void {
+    for (const position of this.#written) this.#skips.delete(position)
+    this.#written.clear()
+    for (const [taskId, { retryAtMs }] of this.waits)
+      if (retryAtMs === undefined && hasResumed(taskId)) this.waits.delete(taskId)
+  }
+
+  markRolledBack(): void {
+    this.#written.clear()
+  }
+
+  /** Forgets the failures of tasks that may have had another owner. If a record still fails, it is found again. */
+  keepOnly(isOwned: (taskId: string) => boolean): void {
+    this.#skips.clear()
+    this.#written.clear()
+    for (const byTask of [this.waits, this.deadLetterRuns])
+      for (const taskId of byTask.keys()) if (!isOwned(taskId)) byTask.delete(taskId)
+  }
+}
+
+function positionOf({ topic, partition, offset }: RecordMetadata): string {
+  return `${topic}-${partition}@${offset}`
+}
