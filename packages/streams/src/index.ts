@@ -26,6 +26,7 @@ export type { BuilderOptions, TopicsToRead } from './dsl/streams-builder.ts'
 export { StreamsBuilder } from './dsl/streams-builder.ts'
 export type { Suppressed } from './dsl/suppress.ts'
 export type { InnerJoined, Joined } from './dsl/table-joins.ts'
+export type { Deduplicated, Expired, TimedStepOptions, Unmatched } from './dsl/timed-steps.ts'
 export type { Duration } from './duration.ts'
 export type { StreamsErrorKind } from './errors.ts'
 export { StreamsError } from './errors.ts'
@@ -90,6 +91,7 @@ export {
 export { type RetainingSerde, retainingSerde } from './state/retaining-serde.ts'
 export type { ChangelogRecord, StateStore, StoreContext } from './state/state-store.ts'
 export type { StoreBuilder } from './state/store-builder.ts'
+export { type Timer, type TimerStore, type TimerStoreOptions, timerStore } from './state/timer-store.ts'
 export type { AggregationWithHeaders, ValueAndTimestamp, ValueTimestampHeaders } from './state/value-form.ts'
 export type {
   VersionedKeyValueStore,

@@ -2,6 +2,7 @@ import type { MaybePromise } from './maybe-promise.ts'
 import type { RecordMetadata, StreamRecord } from './record.ts'
 import type { StateStore } from './state/state-store.ts'
 import type { StoreBuilder } from './state/store-builder.ts'
+import type { Timer } from './state/timer-store.ts'
 
 /**
  * A custom processing step. Each task creates its own instance with the supplier passed to the topology.
@@ -32,6 +33,8 @@ export interface Processor<KIn, VIn, KOut = never, VOut = never> {
   init?(context: ProcessorContext<KOut, VOut>): void
   /** Processes one record. If it returns a promise, the task waits for it before the next record. */
   process(record: StreamRecord<KIn, VIn>): MaybePromise<void>
+  /** Called when a timer in one of the processor's timer stores is due. It may forward records, and set timers. */
+  onTimer?(timer: Timer<KIn, unknown>): MaybePromise<void>
   /** Called when the task stops. */
   close?(): void
 }
@@ -42,6 +45,8 @@ export interface FixedKeyProcessor<K, VIn, VOut = never> {
   init?(context: FixedKeyProcessorContext<K, VOut>): void
   /** Processes one record. If it returns a promise, the task waits for it before the next record. */
   process(record: FixedKeyRecord<K, VIn>): MaybePromise<void>
+  /** Called when a timer in one of the processor's timer stores is due. */
+  onTimer?(timer: Timer<K, unknown>): MaybePromise<void>
   /** Called when the task stops. */
   close?(): void
 }
@@ -98,7 +103,7 @@ export interface ProcessingContext {
 export interface ProcessorContext<K, V> extends ProcessingContext {
   /**
    * Forwards a record to all children, or to the named child. Returns a promise if a downstream step is asynchronous.
-   * Awaiting it is optional: records keep their order, and the commit waits for them. Call it only while `process` or a
+   * Awaiting it is optional: records keep their order, and the commit waits for them. Call it only while `process`, `onTimer` or a
    * punctuator is running.
    */
   forward(record: StreamRecord<K, V>, child?: string): MaybePromise<void>

@@ -16,6 +16,7 @@ import {
 import type { Disk } from '@ottla/platform'
 import { defaultValues, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { parseEndpoint } from '../assignment/endpoint.ts'
+import { type Duration, toMs } from '../duration.ts'
 import { StreamsError } from '../errors.ts'
 import { NO_COMMITTED_READS } from '../query/state-query.ts'
 import type { HostInfo } from '../runtime/instance-view.ts'
@@ -60,6 +61,11 @@ export interface StreamsOptions
   readonly topicConfig?: Readonly<Record<string, string>>
   /** Tags that describe where this instance runs, such as `{ zone: 'a' }`. */
   readonly clientTags?: Readonly<Record<string, string>>
+  /**
+   * Lets event time follow the wall clock, this much behind it, once all input has been read and no record has arrived
+   * for this long. Windows then close, and timers fire, without a further record. It needs `taskTimeAlignment`.
+   */
+  readonly closeWindowsWhenQuietFor?: Duration | undefined
   /** A disk to use instead of the file system, for simulations. */
   readonly disk?: Disk
   /** Makes watermarks and stream-table joins wait for the applications that write the input topics. */
@@ -74,6 +80,7 @@ export interface AppSettings extends ConfigOf<typeof settingTable>, Pick<Streams
   readonly isExactlyOnce: boolean
   /** True if the progress of other tasks or the wall clock limits the stream time of tasks. */
   readonly hasWatermarks: boolean
+  readonly quietMs: number | undefined
   readonly commitIntervalMs: number
   readonly host: HostInfo | undefined
   readonly clientTags: ReadonlyMap<string, string>
@@ -85,7 +92,16 @@ export interface AppSettings extends ConfigOf<typeof settingTable>, Pick<Streams
 const taskOptionNames = [...Object.keys(defaultTaskSettings), ...optionalTaskSettings]
 const otherOptionNames = [
   ...['applicationId', 'bootstrapServers', 'connection', 'client', 'consumer', 'producer'],
-  ...['topicConfig', 'clientTags', 'disk', 'pipeline', 'keyPlacement', ...taskOptionNames, ...listenerNames],
+  ...[
+    'topicConfig',
+    'clientTags',
+    'disk',
+    'pipeline',
+    'keyPlacement',
+    'closeWindowsWhenQuietFor',
+    ...taskOptionNames,
+    ...listenerNames,
+  ],
 ]
 /**
  * The consumer options that are not Kafka settings. Streams honours `offsetResetOf` and `rebalanceTimeoutMs`, and
@@ -110,7 +126,9 @@ export function toAppSettings(options: StreamsOptions): AppSettings {
     validate(settings)
     return settings
   } catch (error) {
-    throw error instanceof ClientError ? new StreamsError('config', error.message, { cause: error }) : error
+    throw error instanceof ClientError || error instanceof RangeError
+      ? new StreamsError('config', error.message, { cause: error })
+      : error
   }
 }
 
@@ -122,12 +140,14 @@ function parse(options: StreamsOptions): AppSettings {
   const config = parseSettings(table, options, { owner: 'streams', others: otherOptionNames })
   const isExactlyOnce = config.processingGuarantee === 'exactly_once_v2'
   const commitIntervalMs = config.commitIntervalMs ?? (isExactlyOnce ? 100 : 30_000)
+  const { closeWindowsWhenQuietFor: quietFor } = options
   const given = Object.entries(options).filter(([name, value]) => taskOptionNames.includes(name) && value !== undefined)
   const { 'transaction.timeout.ms': timeoutMs, ...producer } = options.producer ?? {}
   return {
     ...config,
     isExactlyOnce,
     hasWatermarks: config.taskTimeAlignment || config.maxTimestampAheadMs !== undefined,
+    quietMs: quietFor === undefined ? undefined : toMs(quietFor, 'closeWindowsWhenQuietFor'),
     commitIntervalMs,
     applicationId: options.applicationId,
     pipeline: options.pipeline,
@@ -196,6 +216,10 @@ function validate(settings: AppSettings): void {
   if (settings.taskTimeAlignment && settings.maxTaskIdleMs < 0) {
     problems.push('task.time.alignment: tasks must wait for their inputs, so set max.task.idle.ms to 0 or more')
   }
+  if (settings.quietMs !== undefined && !settings.taskTimeAlignment) {
+    problems.push('closeWindowsWhenQuietFor: it needs watermarks, so set task.time.alignment or the safe defaults')
+  }
+  if (settings.quietMs === 0) problems.push('closeWindowsWhenQuietFor: it must be greater than zero')
   if (settings.joinTablesFirst && settings.maxTaskIdleMs < 0) {
     problems.push('join.tables.first: tasks must wait for their tables, so set max.task.idle.ms to 0 or more')
   }

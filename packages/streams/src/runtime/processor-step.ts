@@ -2,6 +2,7 @@ import { isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
 import { ProcessingFailure } from '../operators/processing-failure.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import type { StreamRecord } from '../record.ts'
+import type { Timer } from '../state/timer-store.ts'
 import { Step } from './step.ts'
 
 type AnyRecord = StreamRecord<unknown, unknown>
@@ -41,7 +42,7 @@ export class ProcessorStep extends Step {
       throw new ProcessingFailure(
         'processing',
         `${this.name} called forward() outside of process() and its punctuators, where no commit would cover the ` +
-          'record. Return the promise of asynchronous work, and use context.schedule() in place of timers',
+          'record. Return the promise of asynchronous work, and use context.schedule() or a timerStore in place of setTimeout',
       )
     }
     const earlier = this.#forwarding
@@ -61,6 +62,10 @@ export class ProcessorStep extends Step {
 
   override schedule(schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable {
     return super.schedule(schedule, (timestamp) => whenReady(this.#initializing, () => this.#run(punctuate, timestamp)))
+  }
+
+  override onTimer(timer: Timer<unknown, unknown>): MaybePromise<void> {
+    return whenReady(this.#initializing, () => this.#run((due) => super.onTimer(due), timer))
   }
 
   protected override work(record: AnyRecord): MaybePromise<void> {

@@ -11,6 +11,7 @@ import {
 import type { Cancellable, Processor, Schedule } from '../processor.ts'
 import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { RecordContext, StateStore } from '../state/state-store.ts'
+import type { Timer } from '../state/timer-store.ts'
 import { retryDuringOutage } from './outages.ts'
 import { RecordTimes } from './record-times.ts'
 import type { RecordToProcess } from './task-host.ts'
@@ -52,6 +53,14 @@ export class Step implements OperatorContext<unknown, unknown> {
   init(): void {
     this.processor.init?.(this)
     if (this.processor instanceof Operator) this.#work = this.processor.work
+  }
+
+  get hasTimerHandler(): boolean {
+    return this.processor.onTimer !== undefined
+  }
+
+  onTimer(timer: Timer<unknown, unknown>): MaybePromise<void> {
+    return this.processor.onTimer?.(timer)
   }
 
   close(): void {

@@ -9,6 +9,7 @@ import { filtering, passingOn } from '../operators/stateless.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 import { type RecordMetadata, StreamRecord } from '../record.ts'
 import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '../state/state-store.ts'
+import { SerdeTimerStore } from '../state/timer-store.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
 import { unreplayable } from './dead-letters.ts'
@@ -27,6 +28,7 @@ import { Step } from './step.ts'
 import type { RecordToProcess, SinkTopic, TaskHost } from './task-host.ts'
 import type { TaskWork } from './task-work.ts'
 import { LEAD_KEY } from './time-header.ts'
+import { Timers } from './timers.ts'
 
 export interface TaskParts {
   readonly id: string
@@ -58,6 +60,7 @@ export class Task implements StoreContext, TaskWork {
   readonly shared = new Map<object, unknown>()
   readonly beforeCommit: (() => MaybePromise<void>)[] = []
   readonly time: EventTime
+  readonly timers = new Timers()
   readonly outcomes: RecordOutcomes = new RecordOutcomes(this)
   readonly liveRecord: RecordContext = new LiveRecord(this)
   droppedCount = 0
@@ -136,7 +139,10 @@ export class Task implements StoreContext, TaskWork {
   start(): void {
     this.mayHaveWritten = true
     for (const node of this.#nodes) this.#addStep(node)
-    for (const step of this.#steps.values()) step.init()
+    for (const step of this.#steps.values()) {
+      step.init()
+      for (const store of step.stores.values()) if (store instanceof SerdeTimerStore) this.#addTimers(step, store)
+    }
   }
 
   /** Closes the processors and keeps the stores. */
@@ -151,6 +157,7 @@ export class Task implements StoreContext, TaskWork {
     this.time.stop()
     this.#byStreamTime.clear()
     this.#byWallClock.clear()
+    this.timers.clear()
     closeAll(steps)
   }
 
@@ -223,8 +230,16 @@ export class Task implements StoreContext, TaskWork {
     return { topic, partition, offset, timestamp, key, value, headers, isDelayed: true }
   }
 
-  /** Runs the stream-time punctuations that are due. */
+  /** Runs the stream-time timers and punctuations that are due. */
   punctuateByStreamTime(): MaybePromise<void> {
+    return this.timers.hasStreamTime ? this.#fireAndPunctuate() : this.#punctuate()
+  }
+
+  #fireAndPunctuate(): MaybePromise<void> {
+    return whenReady(this.timers.fireByStreamTime(this.time.streamTime), () => this.#punctuate())
+  }
+
+  #punctuate(): MaybePromise<void> {
     if (this.#byStreamTime.size > 0 && this.time.limit >= 0)
       return this.#settled(this.#byStreamTime.runDue(this.time.limit))
   }
@@ -243,12 +258,19 @@ export class Task implements StoreContext, TaskWork {
   }
 
   punctuateByWallClock(): MaybePromise<void> {
-    if (this.#byWallClock.size > 0) return this.#settled(this.#byWallClock.runDue(this.host.now()))
+    return whenReady(this.timers.fireByWallClock(this.host.now()), () => {
+      if (this.#byWallClock.size > 0) return this.#settled(this.#byWallClock.runDue(this.host.now()))
+    })
   }
 
-  /** True if the task has wall-clock punctuations, and so may write without input. */
+  /** True if the task has wall-clock punctuations or timers, and so may write without input. */
   get hasClockWork(): boolean {
-    return this.#byWallClock.size > 0
+    return this.#byWallClock.size > 0 || this.timers.needClock
+  }
+
+  /** True if more timers were due than one call has fired. */
+  get hasDueTimers(): boolean {
+    return this.timers.isBehind || this.timers.isDueByWallClock(this.host.now())
   }
 
   /** Flushes caches and buffers before the offsets are committed. */
@@ -490,6 +512,25 @@ export class Task implements StoreContext, TaskWork {
     for (const [name, store] of this.stores) {
       if (stores.get(name)!.users.has(node.name)) step.stores.set(name, store)
     }
+  }
+
+  /** Connects a store's timers to its processor with `onTimer`, or else to its first one, which lets them expire. */
+  #addTimers(step: Step, store: SerdeTimerStore<unknown, unknown>): void {
+    const users = [...this.steps].filter(({ stores }) => stores.has(store.name))
+    const handlers = users.filter(({ hasTimerHandler }) => hasTimerHandler)
+    if (handlers.length > 1) {
+      const names = handlers.map(({ name }) => name).join(' and ')
+      throw new StreamsError('topology', `${names} have onTimer, but only one can get the timers of ${store.name}`)
+    }
+    if (step !== (handlers[0] ?? users[0])) return
+    const clock = store.by === 'streamTime' ? step.streamClock(store.name) : undefined
+    const fire = () => step.onTimer(store.takeFirst())
+    this.timers.add({ store, clock, fireFirst: (atMs) => this.#settled(this.#runWithoutRecord(step.name, atMs, fire)) })
+    if (clock === undefined) return
+    step.onWatermark({
+      emitDue: () => this.timers.fireByStreamTime(this.time.streamTime),
+      ...(handlers.length > 0 && { oldestHeld: () => store.earliestMs }),
+    })
   }
 
   #findSource(topic: string): Source | undefined {

@@ -159,11 +159,12 @@ export class TopologyTestDriver extends Queryable {
     return this.#watchJson(() => whenReady(this.prepare(), () => this.#processWaiting(commit)))
   }
 
-  /** Advances the wall-clock time and runs the punctuations that are due. */
+  /** Advances the wall-clock time and runs the timers and punctuations that are due. */
   async advanceWallClockTime(ms: number): Promise<void> {
     this.#now += ms
     const punctuated = this.#watchJson(() => whenReady(this.prepare(), () => this.#task.punctuateByWallClock()))
-    return whenReady(punctuated, () => this.commit())
+    if (isPromise(punctuated) || this.#task.hasDueTimers) await whenReady(punctuated, () => this.#fireDueTimers())
+    return this.commit()
   }
 
   /** @internal Moves the clocks to a time, one step after the other, as all steps share one task here. */
@@ -296,9 +297,16 @@ export class TopologyTestDriver extends Queryable {
       for (const { sourceTopic, isGlobal } of this.#topology.stores.values()) {
         if (sourceTopic === record.topic && !isGlobal) this.#sourceChangelogs.push(record)
       }
-      return this.#task.punctuateByStreamTime()
+      return whenReady(this.#task.punctuateByStreamTime(), () =>
+        this.#task.timers.isBehind ? this.#fireDueTimers() : undefined,
+      )
     })
     return whenReady(punctuated, () => (commit ? this.#task.flush() : undefined))
+  }
+
+  async #fireDueTimers(): Promise<void> {
+    const task = this.#task
+    while (task.hasDueTimers) await (task.timers.isBehind ? task.punctuateByStreamTime() : task.punctuateByWallClock())
   }
 
   /** Processes a record in a transaction of its own. */

@@ -4,8 +4,8 @@ import {
   operator,
   type ProcessingContext,
   type SerdeWindowStore,
-  windowStore,
 } from '@ottla/streams'
+import { type DuplicateVerdict, rememberingWithin, seenStore } from '@ottla/streams/internal/duplicates'
 import type { StepOf } from '../../catalog/query-plan.ts'
 import { compileProjection } from '../../expressions/compile.ts'
 import type { Row } from '../../types/value.ts'
@@ -18,8 +18,7 @@ import type { RowStream } from './flow.ts'
 /** The window store needs only its keys, but a value without bytes would count as a delete. */
 const SEEN: Row = [true]
 
-/** `overtaken` is a duplicate that is older than the record that has passed. */
-type Judge = (identity: Row, timestamp: number) => 'first' | 'duplicate' | 'overtaken' | 'late'
+type Judge = (identity: Row, timestamp: number) => DuplicateVerdict
 
 /** Passes the first record for each value of the step's expressions. Records keep their own keys. */
 export function buildDeduplicate(
@@ -31,11 +30,7 @@ export function buildDeduplicate(
   const identityOf = compileProjection(step.by, environment)
   const serdes = { key: rowSerde, value: rowSerde }
   const storeName = `${name}-seen`
-  // A record may be twice WITHIN behind, and is then compared with those up to WITHIN before it.
-  const store =
-    withinMs === undefined
-      ? keyValueStore(storeName, serdes)
-      : windowStore(storeName, { ...serdes, size: withinMs, retention: 3 * withinMs })
+  const store = withinMs === undefined ? keyValueStore(storeName, serdes) : seenStore(storeName, withinMs, serdes)
   return input
     .filter((row): row is Row => row !== null)
     .map((key, row): [Row, Row] => [[identityOf(row)], [packKey(key), row]])
@@ -46,7 +41,7 @@ export function buildDeduplicate(
           const judge =
             withinMs === undefined
               ? rememberingAll(context, storeName, step)
-              : rememberingWithin(context, storeName, withinMs)
+              : rememberingWithin(context.getStateStore<SerdeWindowStore<Row, Row>>(storeName), withinMs, SEEN)
           return (record) => {
             const verdict = judge(record.key, record.timestamp)
             if (verdict === 'duplicate') return
@@ -69,18 +64,5 @@ function rememberingAll(context: ProcessingContext, storeName: string, step: Ste
     if (earlier === null) return 'first'
     // The entries of earlier releases have no timestamp.
     return typeof earlier[0] === 'number' && earlier[0] > timestamp ? 'overtaken' : 'duplicate'
-  }
-}
-
-/** A record is a duplicate if one that passed has the same identity, and a timestamp at most `withinMs` away. */
-function rememberingWithin(context: ProcessingContext, storeName: string, withinMs: number): Judge {
-  const seen = context.getStateStore<SerdeWindowStore<Row, Row>>(storeName)
-  return (identity, timestamp) => {
-    const [earlier] = seen.fetch(identity, Math.max(0, timestamp - withinMs), timestamp + withinMs)
-    if (earlier !== undefined) return earlier[0] > timestamp ? 'overtaken' : 'duplicate'
-    // The record that this one repeats may have been forgotten.
-    if (seen.hasExpired(timestamp - withinMs)) return 'late'
-    seen.put(identity, SEEN, timestamp)
-    return 'first'
   }
 }

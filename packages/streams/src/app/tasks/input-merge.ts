@@ -112,6 +112,7 @@ export class InputMerge {
       if (isPromise(processing)) return punctuateAfter(processing, task)
       const punctuating = task.punctuateByStreamTime()
       if (punctuating !== undefined) return punctuating
+      if (task.timers.isBehind) return 'drained'
     }
   }
 
@@ -137,7 +138,8 @@ export class InputMerge {
     this.#ready = []
     for (const entry of this.#entries) {
       const { partition } = entry
-      if (entry.input.task.outcomes.mustWait()) return 'drained'
+      const { outcomes, timers } = entry.input.task
+      if (outcomes.mustWait() || timers.isBehind) return 'drained'
       const reading = partition.readHead()
       if (reading !== undefined) return reading
       if (partition.outage !== undefined) return this.#backOff(entry)

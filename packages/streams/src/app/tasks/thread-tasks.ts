@@ -183,13 +183,16 @@ export class ThreadTasks {
   async punctuate(): Promise<void> {
     const { clock } = this.#parts.instance.client
     for (const { task, sensors } of this.running) {
-      if (task.hasClockWork && !task.outcomes.mustWait()) {
+      if (task.outcomes.mustWait()) continue
+      if (task.timers.isBehind) await task.punctuateByStreamTime()
+      if (task.hasClockWork) {
         const before = { count: task.punctuationCount, ms: clock.monotonicMs() }
         await task.punctuateByWallClock()
         const elapsedMs = clock.monotonicMs() - before.ms
         this.#sensors.punctuate.record(task.punctuationCount - before.count, elapsedMs)
         sensors.punctuate.record(task.punctuationCount - before.count, elapsedMs)
       }
+      if (task.hasDueTimers) this.#parts.wakeup.wake()
     }
   }
 

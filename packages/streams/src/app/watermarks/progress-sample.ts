@@ -16,7 +16,10 @@ export interface PartitionSample extends TopicPartition, OffsetMetadata {
 
 /** How far the applications of a pipeline have processed their topics. */
 export interface ProgressSample {
+  /** When the sample began, on the monotonic clock. */
   readonly atMs: number
+  /** The same moment on the wall clock. */
+  readonly wallMs: number
   /** Returns all partitions of the topics that the source nodes of a lineage read. */
   inputsOf(lineage: Lineage): PartitionSample[]
 }
@@ -33,6 +36,7 @@ export async function sampleProgress(instance: Instance, nodes: Lineage, signal:
   const { pipeline } = planner
   const options = { signal, timeoutMs: TIMEOUT_MS }
   const atMs = client.clock.monotonicMs()
+  const wallMs = client.clock.now()
   const hasPattern = nodes.some((node) => pipeline.ownerOf(node).sources.watched === 'all')
   const existing = new Map((hasPattern ? await client.admin.topics.list() : []).map((one) => [one.name, one]))
   const topicsOf = (node: Lineage[number]) => pipeline.ownerOf(node).sources.of([node], existing)
@@ -68,5 +72,5 @@ export async function sampleProgress(instance: Instance, nodes: Lineage, signal:
   const inputs = new Map(
     [...new Set(nodes)].filter(({ kind }) => kind === 'source').map((node) => [node, sampleInputs(node)]),
   )
-  return { atMs, inputsOf: (lineage) => [...new Set(lineage)].flatMap((node) => inputs.get(node) ?? []) }
+  return { atMs, wallMs, inputsOf: (lineage) => [...new Set(lineage)].flatMap((node) => inputs.get(node) ?? []) }
 }

@@ -28,14 +28,13 @@ export class ThreadWatermarks {
     this.#parts = parts
     this.#logger = rateLimited(logger, client.clock, WARNING_INTERVAL_MS)
     if (!settings.taskTimeAlignment) return
-    for (const [id, paths] of findTimePaths(topology, planner, settings.pipeline?.isAwaited)) {
+    const { watermarkIdleTimeoutMs: idleTimeoutMs, quietMs, pipeline } = settings
+    // The clocks of an awaited step move without records, which is what quiet input needs too.
+    for (const [id, paths] of findTimePaths(topology, planner, pipeline?.isAwaited || quietMs !== undefined)) {
       // The records of a single source topic need no watermark, unless a later window waits for their results.
       const topics = paths.own.flatMap((node) => (node.kind === 'source' ? [node.topics].flat() : []))
       if (paths.isAwaited || paths.writers.size > 0 || topics.length > 1 || topics[0] instanceof RegExp)
-        this.#trackers.set(
-          id,
-          new WatermarkTracker(paths, settings.watermarkIdleTimeoutMs, settings.pipeline?.changesTime),
-        )
+        this.#trackers.set(id, new WatermarkTracker(paths, idleTimeoutMs, pipeline?.changesTime, quietMs))
     }
   }
 
@@ -54,12 +53,13 @@ export class ThreadWatermarks {
     for (const local of tasks) {
       const { task } = local
       const { time } = task
-      if (task.outcomes.mustWait()) continue
+      if (task.outcomes.mustWait() || task.timers.isBehind) continue
       const inputs = this.#watermarkOf(local)
       local.heldBy = inputs.heldBy
       if (!time.isHeldBack && inputs.time > time.watermark) time.raise(inputs.time)
       for (let hasWork = isDue && (time.isBehind(inputs) || time.mayHaveDueResults); hasWork; ) {
         hasWork = await task.advanceWatermark(inputs)
+        if (task.timers.isBehind) return true
         if (hasWork && clock.monotonicMs() - startMs >= SLICE_MS) return true
       }
     }

@@ -33,7 +33,7 @@ export function findTimePaths(
   const storeUsers = [...topology.stores.values()]
     .filter(
       ({ builder }) =>
-        builder.queryable !== undefined && (builder.queryable.kind !== 'keyValue' || builder.delaysRecords),
+        builder.delaysRecords || (builder.queryable !== undefined && builder.queryable.kind !== 'keyValue'),
     )
     .map(({ users }) => [...users])
   const timed = new Set(storeUsers.flat())

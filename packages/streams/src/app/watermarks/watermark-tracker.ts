@@ -4,6 +4,7 @@ import { HELD_PREFIX, type InputTimes, minOf } from '../../runtime/event-time.ts
 import type { Lineage } from '../pipeline-graph.ts'
 import { ArrivalTimes } from './arrival-times.ts'
 import type { PartitionSample, ProgressSample } from './progress-sample.ts'
+import { QuietInput } from './quiet-input.ts'
 import type { TimePaths } from './time-graph.ts'
 
 /** The claim that later records are not older than `time`, apart from the disorder within their source partitions. */
@@ -43,11 +44,13 @@ export class WatermarkTracker {
   #stepTopics: (readonly [step: string, topics: ReadonlySet<string>])[] = []
   #isOrdered = false
   #sampledMs = 0
+  readonly #quiet: QuietInput | undefined
   readonly #arrivals: ArrivalTimes | undefined
   /** The largest time that this application had committed for a source in the previous sample. */
   #newest = -1
 
-  constructor(paths: TimePaths, idleTimeoutMs: number, changesTime = false) {
+  constructor(paths: TimePaths, idleTimeoutMs: number, changesTime = false, quietMs?: number) {
+    if (quietMs !== undefined) this.#quiet = new QuietInput(quietMs)
     if (changesTime) this.#arrivals = new ArrivalTimes()
     this.paths = paths
     this.#idleTimeoutMs = idleTimeoutMs
@@ -56,7 +59,7 @@ export class WatermarkTracker {
   update(sample: ProgressSample): void {
     const { own, steps, writers, origins, earlierOrigins, isAwaited } = this.paths
     const inputs = sample.inputsOf([own, ...writers.values()].flat())
-    this.#updateSources(sample.inputsOf([...origins, ...earlierOrigins]), sample.atMs)
+    this.#updateSources(sample.inputsOf([...origins, ...earlierOrigins]), sample)
     for (const [topic, lineage] of writers) {
       const feeders = sample.inputsOf(lineage).map((feeder) => this.#outputOf(feeder, lineage))
       const partitions = inputs.filter((input) => input.topic === topic)
@@ -88,7 +91,8 @@ export class WatermarkTracker {
     }
   }
 
-  #updateSources(sources: readonly PartitionSample[], atMs: number): void {
+  #updateSources(sources: readonly PartitionSample[], sample: ProgressSample): void {
+    const { atMs } = sample
     const elapsedMs = Math.min(atMs - this.#sampledMs, GAP_MS_MAX)
     const hasGrown = (source: PartitionSample) =>
       this.#silences.get(partitionKey(source))?.endOffset !== source.endOffset
@@ -108,6 +112,8 @@ export class WatermarkTracker {
     const newest = sources
       .filter(({ reader }) => reader === undefined)
       .reduce((time, { partitionTime }) => Math.max(time, partitionTime), -1)
+    // An application that has had no record yet may be waiting for old ones.
+    const quietTime = newest < 0 ? undefined : this.#quiet?.update(sources, sample)
     this.#sources = new Map(
       sources.map((source) => {
         const { reader, topic, partition, partitionTime, committedOffset, endOffset } = source
@@ -116,6 +122,7 @@ export class WatermarkTracker {
         const time = Math.min(partitionTime, arrival ?? partitionTime)
         const place = partitionKey({ topic, partition })
         const isIdle = committedOffset >= endOffset && this.#silences.get(place)!.lengthMs >= this.#idleTimeoutMs
+        if (quietTime !== undefined) return [key, { time: Math.max(newest, quietTime) }]
         return [key, isIdle ? { time: newest } : { time, heldBy: { topic, partition } }]
       }),
     )

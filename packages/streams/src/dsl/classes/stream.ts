@@ -36,6 +36,14 @@ import { joinStreams, type StreamJoined } from '../stream-joins.ts'
 import { processorNode, type StepOptions, type StreamPart } from '../stream-part.ts'
 import { streamToTable } from '../stream-to-table.ts'
 import { type Joined, joinWithGlobalTable, joinWithTable } from '../table-joins.ts'
+import {
+  type Deduplicated,
+  deduplicate,
+  type Expired,
+  expireKeys,
+  findUnmatched,
+  type Unmatched,
+} from '../timed-steps.ts'
 import { BranchedKStream } from './branched-stream.ts'
 import { KGroupedStream } from './grouped-stream.ts'
 import { GlobalKTable, KTable } from './table.ts'
@@ -159,6 +167,57 @@ export class KStream<K, V> {
     const make = () => preaggregating(begin, add, { maxKeys, acrossTasks })
     const node = this.#step('KSTREAM-PREAGGREGATE-', options, make, { changesValue: true })
     return this.#with<K, A>({ node, value: options.value })
+  }
+
+  /**
+   * Drops a record if an earlier one has had the same key and id, and a timestamp at most `within` away. To compare ids
+   * across keys, call `selectKey` first. Tombstones pass. A record that is more than twice `within` old is late.
+   *
+   * @example
+   * ```ts
+   * import type { KStream } from '@ottla/streams'
+   *
+   * declare const payments: KStream<string, { id: string }>
+   * const unique = payments.deduplicate((payment) => payment.id, { within: '1d', store: 'seen' })
+   * ```
+   */
+  deduplicate(
+    idOf: ValueMapper<K, NonNullable<V>, string | number | bigint>,
+    options: Deduplicated<K, V>,
+  ): KStream<K, V> {
+    return new KStream(deduplicate(this.part, idOf, options))
+  }
+
+  /**
+   * Keeps the records for which the other stream has none with the same key and a timestamp at most `within` away. Each
+   * is emitted when stream time has passed that window. The streams must be co-partitioned. Tombstones are ignored.
+   *
+   * @example
+   * ```ts
+   * import type { KStream } from '@ottla/streams'
+   *
+   * declare const orders: KStream<string, { total: number }>
+   * declare const payments: KStream<string, { amount: number }>
+   * orders.unmatched(payments, { within: '30m', store: 'unpaid' }).to('reminders')
+   * ```
+   */
+  unmatched<R>(other: KStream<K, R>, options: Unmatched<K, V>): KStream<K, V> {
+    return new KStream(findUnmatched(this.part, other.part, options))
+  }
+
+  /**
+   * Passes all records on, and adds a tombstone for each key that has had no record for a time.
+   *
+   * @example
+   * ```ts
+   * import type { KStream } from '@ottla/streams'
+   *
+   * declare const positions: KStream<string, string>
+   * const active = positions.expire({ after: '10m', store: 'last-seen' }).toTable({ store: 'active' })
+   * ```
+   */
+  expire(options: Expired<K, V>): KStream<K, V | null> {
+    return new KStream(expireKeys(this.part, options))
   }
 
   /** Calls a function for each record and passes the record on unchanged. */

@@ -1,0 +1,184 @@
+/** The steps that keep time for each key. Kafka Streams does not have them. */
+import { boolean, type Serde } from '@ottla/client'
+import { type Duration, toMs } from '../duration.ts'
+import { StreamsError } from '../errors.ts'
+import { GraphNode } from '../graph/graph-node.ts'
+import { whenReady } from '../maybe-promise.ts'
+import { rememberingWithin, seenStore } from '../operators/duplicates.ts'
+import { operator } from '../operators/operator.ts'
+import { filtering, mappingValues, type ValueMapper } from '../operators/stateless.ts'
+import { rejectMisspelt } from '../option-names.ts'
+import type { Processor, ProcessorContext } from '../processor.ts'
+import { StreamRecord } from '../record.ts'
+import { identitySerde } from '../serde/identity-serde.ts'
+import { type TimerStore, timerStore } from '../state/timer-store.ts'
+import type { SerdeWindowStore } from '../state/windows/window-store.ts'
+import { checkName } from '../topology/names.ts'
+import { JoinWindows } from '../windows.ts'
+import { joinStreams } from './stream-joins.ts'
+import { partitionedByKey, processorNode, type StreamPart } from './stream-part.ts'
+
+/** The options that `deduplicate`, `unmatched` and `expire` have in common. */
+export interface TimedStepOptions<K, V> {
+  /** The name of the step's store, from which its nodes and internal topics get theirs. */
+  readonly store: string
+  /** The serdes, if the stream does not have them. */
+  readonly key?: Serde<K> | undefined
+  readonly value?: Serde<V> | undefined
+  readonly isInMemory?: boolean | undefined
+}
+
+/** Options of `KStream.deduplicate`. */
+export interface Deduplicated<K, V> extends TimedStepOptions<K, V> {
+  /** How far apart the timestamps of a record and its duplicate may be. */
+  readonly within: Duration
+}
+
+/** Options of `KStream.unmatched`. */
+export interface Unmatched<K, V> extends TimedStepOptions<K, V> {
+  /** How far apart the timestamps of a record and its match may be. */
+  readonly within: Duration
+  /** How much longer a record waits for a match that arrives late. Default: 0. */
+  readonly grace?: Duration | undefined
+}
+
+/** Options of `KStream.expire`. */
+export interface Expired<K, V> extends TimedStepOptions<K, V> {
+  /** How long after its last record a key expires. */
+  readonly after: Duration
+  /** Default: `streamTime`. */
+  readonly by?: 'streamTime' | 'wallClock' | undefined
+}
+
+export function deduplicate<K, V>(
+  stream: StreamPart<K, V>,
+  idOf: ValueMapper<K, NonNullable<V>, string | number | bigint>,
+  options: Deduplicated<K, V>,
+): StreamPart<K, V> {
+  const keyed = prepare('deduplicate', stream, options, ['within'])
+  const { store, isInMemory } = options
+  const withinMs = toPositiveMs(options.within, `${store}: within`)
+  const make = () =>
+    operator<K, V, K, V>((context) => {
+      const judge = rememberingWithin(
+        context.getStateStore<SerdeWindowStore<[K, string], boolean>>(store),
+        withinMs,
+        true,
+      )
+      const pass = (record: StreamRecord<K, V>, id: unknown) => {
+        if (typeof id !== 'string' && typeof id !== 'number' && typeof id !== 'bigint')
+          throw new TypeError(`the id of a record must be a string or a number, not ${id === null ? id : typeof id}`)
+        const verdict = judge([record.key, String(id)], record.timestamp)
+        if (verdict === 'first') return context.forward(record)
+        if (verdict === 'late') context.dropLate(record.timestamp)
+      }
+      return (record) => {
+        const { key, value } = requireKey('deduplicate', record)
+        return value === null ? context.forward(record) : whenReady(idOf(value!, key), (id) => pass(record, id))
+      }
+    })
+  const name = `${store}-deduplicate`
+  const node = new GraphNode(name, (topology, parents) => {
+    const key = identitySerde(topology.serdeFor(`the store ${store}`, 'key', keyed.key))
+    const inMemory = isInMemory ?? topology.storeDefaults.isInMemory
+    const seen = seenStore(store, withinMs, { key, value: boolean(), isInMemory: inMemory })
+    topology.addProcessor(name, make, { parents, stores: [seen] })
+  })
+  return { ...keyed, node: keyed.graph.add([keyed.node], node) }
+}
+
+const MATCHED = Symbol('matched')
+
+/** A left join that keeps only the keys and times of the other stream, and only its results without a match. */
+export function findUnmatched<K, V, R>(
+  stream: StreamPart<K, V>,
+  other: StreamPart<K, R>,
+  options: Unmatched<K, V>,
+): StreamPart<K, V> {
+  const keyed = prepare('unmatched', stream, options, ['within', 'grace'])
+  const { store, isInMemory, grace = 0 } = options
+  const windows = JoinWindows.ofTimeDifferenceAndGrace(toPositiveMs(options.within, `${store}: within`), grace)
+  const timely = () =>
+    operator<K, V, K, V>((context) => (record) => {
+      const { value, timestamp } = requireKey('unmatched', record)
+      if (value === null) return
+      // The match of such a record may have been forgotten, so reporting it could be a false alarm.
+      if (timestamp + windows.afterMs + windows.graceMs < context.currentStreamTimeMs)
+        return context.dropLate(timestamp)
+      return context.forward(record)
+    })
+  const left = append(keyed, `${store}-timely`, timely)
+  const marks = append(other, `${store}-mark`, () => mappingValues((value: R) => (value === null ? null : true)), true)
+  const right = partitionedByKey({ ...marks, key: other.key ?? keyed.key, value: boolean() }, `${store}-other`)
+  const joiner = (value: V | null, match: boolean | null) => (match === null ? value : MATCHED)
+  const joined = joinStreams('left', left, right, joiner, windows, { name: store, store, isInMemory })
+  const alone = append(joined, `${store}-unmatched`, () => filtering((value) => value === MATCHED, false))
+  return { ...alone, value: keyed.value } as StreamPart<K, V>
+}
+
+export function expireKeys<K, V>(stream: StreamPart<K, V>, options: Expired<K, V>): StreamPart<K, V | null> {
+  const keyed = prepare('expire', stream, options, ['after', 'by'])
+  const { store, isInMemory, by = 'streamTime' } = options
+  const afterMs = toPositiveMs(options.after, `${store}: after`)
+  const make = (): Processor<K, V, K, V | null> => {
+    let context: ProcessorContext<K, V | null>
+    let timers: TimerStore<K>
+    return {
+      init(given) {
+        context = given
+        timers = given.getStateStore(store)
+      },
+      process(record) {
+        const { key, value, timestamp } = requireKey('expire', record)
+        const atMs = (by === 'streamTime' ? timestamp : context.currentSystemTimeMs) + afterMs
+        if (value === null) timers.cancel(key)
+        // A record that is out of order must not shorten the life of its key.
+        else if (atMs > (timers.get(key)?.atMs ?? -1)) timers.set(key, atMs)
+        return context.forward(record)
+      },
+      onTimer: ({ key, atMs }) => context.forward(new StreamRecord(key, null, atMs)),
+    }
+  }
+  const name = `${store}-expire`
+  const node = new GraphNode(name, (topology, parents) => {
+    const key = topology.serdeFor(`the store ${store}`, 'key', keyed.key)
+    const timers = timerStore(store, { key, by, isInMemory: isInMemory ?? topology.storeDefaults.isInMemory })
+    topology.addProcessor(name, make, { parents, stores: [timers] })
+  })
+  return { ...keyed, node: keyed.graph.add([keyed.node], node) } as StreamPart<K, V | null>
+}
+
+/** Checks the options, and returns the stream with all records of a key in one partition. */
+function prepare<K, V>(
+  method: string,
+  stream: StreamPart<K, V>,
+  options: TimedStepOptions<K, V>,
+  own: readonly string[],
+): StreamPart<K, V> {
+  if (typeof options?.store !== 'string') throw new StreamsError('topology', `${method} needs the option store`)
+  rejectMisspelt(method, options, ['store', 'key', 'value', 'isInMemory', ...own])
+  const { key = stream.key, value = stream.value } = options
+  return partitionedByKey({ ...stream, key, value }, checkName(options.store))
+}
+
+function append<K, V, V2>(
+  stream: StreamPart<K, V>,
+  name: string,
+  make: () => Processor<K, V, K, V2>,
+  changesValue = false,
+): StreamPart<K, V2> {
+  const node = stream.graph.add([stream.node], processorNode(name, make, { changesValue }))
+  return { ...stream, node } as unknown as StreamPart<K, V2>
+}
+
+function toPositiveMs(duration: Duration, what: string): number {
+  const ms = toMs(duration, what)
+  if (ms === 0) throw new RangeError(`${what} has to be greater than zero`)
+  return ms
+}
+
+/** Records without a key can be in any partition, and skipping them would lose a whole stream that has no keys. */
+function requireKey<K, V>(method: string, record: StreamRecord<K, V>): StreamRecord<K, V> {
+  if (record.key === null) throw new TypeError(`${method} needs records with a key: call selectKey before it`)
+  return record
+}
