@@ -12,5 +12,5 @@ export function suggestCommands(listeners: Broker['listeners'], config: BrokerCo
   // A certificate names the advertised host, and seldom the loopback address.
   const advertised = config.advertisedListeners.find(({ name }) => name === first.name)
   const address = reachableAddressOf({ host: advertised?.host || first.host, port: advertised?.port || first.port })
-  return [`ottla cluster describe -b ${address} --command-config client.properties`]
+  return [`ottla cluster describe -b ${address} --command-config admin.properties`]
 }

@@ -95,11 +95,39 @@ it('signs with an intermediate authority of the user, and keeps no copy of its k
 })
 
 it.each([
+  ['nameConstraints=permitted;DNS:example.com', 'c.example.org'],
+  ['extendedKeyUsage=serverAuth', 'a.example.com'],
+])('rejects an authority with %s, and writes nothing', async (extension, host) => {
+  const { folder, directory, init, openssl } = setUp()
+  openssl(`req -x509 -nodes -addext ${extension} -newkey rsa:2048 -subj /CN=own -keyout own.key -out own.pem`)
+  const flags = ['--ca-cert', join(folder, 'own.pem'), '--ca-key', join(folder, 'own.key')]
+  expect((await init('a.example.com', 'b.example.com', 'c.example.org', ...flags)).err).toContain(
+    `may not sign for ${host}`,
+  )
+  expect(existsSync(directory)).toBe(false)
+})
+
+it('says how to convert an authority in DER', async () => {
+  const { folder, init, openssl } = setUp()
+  openssl('req -x509 -nodes -newkey rsa:2048 -subj /CN=own -keyout own.key -outform DER -out own.der')
+  const { err } = await init(...HOSTS, '--ca-cert', join(folder, 'own.der'), '--ca-key', join(folder, 'own.key'))
+  expect(err).toContain('openssl x509 -inform DER')
+})
+
+it('says where to get a missing store key that a new node needs', async () => {
+  const { directory, init } = setUp()
+  await init(...HOSTS, '--store', 's3://cold')
+  rmSync(join(directory, 'store.pem'))
+  expect((await init(...HOSTS, 'kafka-4')).err).toMatch(/store\.pem is missing.*from a node/)
+})
+
+it.each([
   ['a b', 'at least 3 hosts'],
   ['a,b,http://c', 'is not HOST[:PORT][/RACK]'],
   ['127.0.0.1:9092 127.0.0.1:9093 127.0.0.1:9094', 'overlap'],
   ['a b localhost', 'only one is a loopback address'],
   ['a/x b c', 'has a rack'],
+  ['10.0.0.1/24 10.0.0.2/24 10.0.0.3/24', 'For a rack of that name, write 10.0.0.1:9092/24'],
   ['a a:9192 b', 'would share /etc/ottla'],
   ['a b c --store cold', 's3://cold'],
   ['a b c --store s3://key:secret@cold', 'credentials belong'],

@@ -1,6 +1,6 @@
 /** `ottla cluster init`: plans all files first, so that a rejected run writes nothing. */
 import { generateKeyPairSync, randomBytes } from 'node:crypto'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { readTextFile } from '@ottla/app-kit/text-file'
 import { SecurityConfigError } from '@ottla/security'
@@ -26,6 +26,7 @@ import {
 } from './cluster-description.ts'
 import { CONTROLLER_COUNT, formatAddress, parseNodes } from './nodes.ts'
 import { formatAdminProfile, formatServerSettings, nodeSubjectOf } from './settings-files.ts'
+import { findRejection } from './verify-key-store.ts'
 
 export interface InitOptions extends Choices {
   readonly directory: string
@@ -49,9 +50,9 @@ const START = {
     'give each directory to the user 1000, and mount it at /mnt/shared/config, with a volume at /var/lib/kafka/data',
 }
 
-export function initCluster(hosts: readonly string[], options: InitOptions): void {
+export async function initCluster(hosts: readonly string[], options: InitOptions): Promise<void> {
   try {
-    writeCluster(hosts, { ...options, directory: resolve(options.directory) })
+    await writeCluster(hosts, { ...options, directory: resolve(options.directory) })
   } catch (error) {
     if (
       error instanceof SecurityConfigError ||
@@ -63,7 +64,7 @@ export function initCluster(hosts: readonly string[], options: InitOptions): voi
   }
 }
 
-function writeCluster(hosts: readonly string[], options: InitOptions): void {
+async function writeCluster(hosts: readonly string[], options: InitOptions): Promise<void> {
   const { directory, renew, days } = options
   const before = readDescription(directory)
   if (before === undefined && renew) throw new UsageError(`${directory} has no cluster to renew; name its --directory`)
@@ -76,7 +77,7 @@ function writeCluster(hosts: readonly string[], options: InitOptions): void {
     )
   const authority = findAuthority(cluster, before === undefined, options)
   const files = before ? new Map<string, string>() : planSharedFiles(cluster, authority, options)
-  const read = (name: string) => files.get(name) ?? readFileSync(join(directory, name), 'utf8')
+  const read = (name: string) => files.get(name) ?? readEarlierFile(directory, name)
   const root = authority.chain.at(-1)!
   if (!parseCertificates(read('ca.pem')).some(({ publicKey }) => publicKey.equals(root.publicKey)))
     throw new InputError(
@@ -108,6 +109,14 @@ function writeCluster(hosts: readonly string[], options: InitOptions): void {
       directory: join(directory, own),
     }
   })
+  for (const [index, { host }] of cluster.nodes.entries()) {
+    const keyStore = files.get(`node-${index + 1}/node.pem`)
+    const rejection = keyStore && (await findRejection(keyStore, read('ca.pem')))
+    if (rejection)
+      throw new InputError(
+        `the authority may not sign for ${host}: TLS rejects that certificate (${rejection}). Check the authority's name constraints, path length and key usage`,
+      )
+  }
   const hasNewNodes = rows.some(({ change }) => change === 'created')
   if (hasNewNodes) files.set(DESCRIPTION, `${JSON.stringify(cluster, null, 2)}\n`)
   for (const [name, text] of files) writePrivately(join(directory, name), text)
@@ -120,6 +129,23 @@ function writeCluster(hosts: readonly string[], options: InitOptions): void {
   printNotice(
     `keep a copy of ${directory} in a safe place${cluster.store === undefined ? '' : '. Nothing in the store can be read without store.pem'}`,
   )
+}
+
+function readEarlierFile(directory: string, name: string): string {
+  const path = join(directory, name)
+  if (!existsSync(path))
+    throw new InputError(
+      `${path} is missing, and the nodes need it. Restore it from your copy of the directory, or from a node`,
+    )
+  return readFileSync(path, 'utf8')
+}
+
+function readPem(path: string, tool: 'x509' | 'pkey'): string {
+  // Keys and certificates in DER begin with a SEQUENCE, and most have a length in the long form.
+  const [tag, length = 0] = existsSync(path) ? readFileSync(path) : []
+  if (tag === 0x30 && (length > 0x80 || length + 2 === statSync(path).size))
+    throw new InputError(`${path} is in DER, not PEM; convert it with: openssl ${tool} -inform DER -in ${path}`)
+  return readTextFile(path).text
 }
 
 function printStartSteps({ layout, store }: ClusterDescription): void {
@@ -158,8 +184,8 @@ function findAuthority(
   if (caKey === undefined && !existsSync(join(directory, 'ca.key')))
     throw new UsageError(`${directory} has no ca.key, so name the cluster's authority with --ca-cert and --ca-key`)
   return parseAuthority(
-    readTextFile(caCert ?? join(directory, 'ca.pem')).text,
-    readTextFile(caKey ?? join(directory, 'ca.key')).text,
+    readPem(caCert ?? join(directory, 'ca.pem'), 'x509'),
+    readPem(caKey ?? join(directory, 'ca.key'), 'pkey'),
     Date.now(),
   )
 }

@@ -23,14 +23,19 @@ export function parseNodes(words: readonly string[]): ClusterNode[] {
     .flatMap((word) => word.split(','))
     .filter((text) => text !== '')
     .map((text) => {
-      const [, ipv6, name, digits = '9092', rack] =
+      const [, ipv6, name, digits, rack] =
         /^(?:\[([\da-f:]+)\]|([a-z\d][a-z\d.-]*))(?::(\d+))?(?:\/([\w.-]+))?$/i.exec(text.trim()) ?? []
-      const [host, port] = [(name ?? ipv6)?.toLowerCase().replace(/\.$/, ''), Number(digits)]
+      const [host, port] = [(name ?? ipv6)?.toLowerCase().replace(/\.$/, ''), Number(digits ?? 9092)]
       if (host === undefined || (/^[\d.]+$|:/.test(host) && !isIP(host)) || port < 1 || port + PORTS.METRICS > 65_535)
         throw new UsageError(
           `'${text}' is not HOST[:PORT][/RACK], such as kafka-1, kafka-1:9092/zone-a or [2001:db8::1]`,
         )
       if (/^[0.:]+$/.test(host)) throw new UsageError(`nobody can connect to ${host}; give the host's name or address`)
+      const prefixLength = digits === undefined ? Number(rack) : 0
+      if (isIP(host) && prefixLength >= 8 && prefixLength <= (ipv6 === undefined ? 32 : 128))
+        throw new UsageError(
+          `'${text}' looks like an address with a prefix length; leave out /${rack}. For a rack of that name, write ${formatAddress({ host, port })}/${rack}`,
+        )
       return { host, port, rack }
     })
 }
