@@ -65,6 +65,10 @@ export class QuorumReplica implements QuorumPeer {
     return this.#state.offset
   }
 
+  get logEndOffset(): number {
+    return this.disk.log.items.at(-1)?.endOffset ?? 0
+  }
+
   get isLeader(): boolean {
     return this.#leadingEpoch !== undefined
   }

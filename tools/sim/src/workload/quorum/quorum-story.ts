@@ -16,6 +16,8 @@ export class QuorumStory {
   #changeCount = 0
   /** The nodes whose removal the operator has requested at some time. */
   readonly #removedIds = new Set<number>()
+  /** The nodes for which the operator's AddRaftVoter request is in flight. */
+  readonly #addingIds: number[] = []
 
   constructor(stage: QuorumStage) {
     this.#stage = stage
@@ -95,6 +97,10 @@ export class QuorumStory {
         // one at a time.
         const isVoter = replicas.some((replica) => replica.votersOnDisk().some(({ id }) => id === victim.id))
         if (isVoter || !this.#stage.plan.isDynamic) return
+        if (this.#mayBecomeSecondVoter(victim)) {
+          noteSituation('second-voter-keeps-its-disk')
+          return
+        }
         victim.replaceDisk()
         victim.start()
         return
@@ -103,6 +109,18 @@ export class QuorumStory {
         victim.disk.failureProbability = this.#random.pick([0, 0.1, 1])
         return
     }
+  }
+
+  /**
+   * Whether a sole voter is adding this node. Two voters tolerate no loss, and the leader cannot know whether the disk
+   * has outlived its last response, so no protocol survives a new disk now. An operator recovers from it.
+   */
+  #mayBecomeSecondVoter({ id, asVoter }: QuorumReplica): boolean {
+    const { leader } = this.#stage
+    if (leader === undefined) return false
+    const { voters } = leader
+    if (voters.length === 2) return voters.some(({ directoryId }) => directoryId === asVoter.directoryId)
+    return voters.length === 1 && this.#addingIds.includes(id)
   }
 
   /** Simulates an operator who adds and removes voters through the apparent leader. */
@@ -115,6 +133,7 @@ export class QuorumStory {
     const voter = { clusterId: null, voterId, voterDirectoryId }
     const isVoter = leader.voters.some(({ id }) => id === voterId)
     if (isVoter) this.#removedIds.add(voterId)
+    else this.#addingIds.push(voterId)
     const answering = isVoter
       ? leader.answer(removeRaftVoterApi, voter)
       : leader.answer(addRaftVoterApi, {
@@ -124,6 +143,7 @@ export class QuorumStory {
           ackWhenCommitted: this.#random.chance(0.5),
         })
     void answering.then(({ errorCode }) => {
+      if (!isVoter) this.#addingIds.splice(this.#addingIds.indexOf(voterId), 1)
       if (errorCode === 0) this.#changeCount += 1
     })
   }
@@ -156,14 +176,19 @@ export class QuorumStory {
     }
     // Require a new record to be committed and to reach every node.
     const targetOffset = history.committedOffset + 1
+    // A leader has no high watermark until a majority has caught up with it, so copying the backlog is progress too. Later
+    // records do not count, or a leader that appends and never commits would pass.
+    const backlogEnd = Math.max(...replicas.map(({ logEndOffset }) => logEndOffset))
     let endMs = world.nowMs + PEACE_MS
-    let progress = 0
+    let progress = { reached: 0, copied: 0 }
     for (;;) {
       await world.sleep(500)
       const reached = replicas.reduce((sum, { heardOffset }) => sum + Math.min(heardOffset, targetOffset), 0)
       if (reached === replicas.length * targetOffset) return
-      if (reached > progress) endMs = world.nowMs + PEACE_MS
-      progress = reached
+      const copied = replicas.reduce((sum, { logEndOffset }) => sum + Math.min(logEndOffset, backlogEnd), 0)
+      noteSituation('only-logs-advance', reached === progress.reached && copied > progress.copied)
+      if (reached > progress.reached || copied > progress.copied) endMs = world.nowMs + PEACE_MS
+      progress = { reached, copied: Math.max(copied, progress.copied) }
       const lagging = replicas.filter(({ heardOffset }) => heardOffset < targetOffset)
       if (world.nowMs >= endMs && lagging.every((replica) => this.#isStranded(replica))) {
         noteSituation('removed-voter-is-in-a-later-epoch')
