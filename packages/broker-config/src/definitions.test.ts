@@ -14,7 +14,7 @@ const all = Object.values(definitions).flatMap(({ settings }) => [...settings])
 
 describe('the settings tables', () => {
   it('contain the settings of Kafka 4.4.0, those only in 3.9.1, and those added by Ottla', () => {
-    expect(brokerDefinition.settings.size).toBe(498)
+    expect(brokerDefinition.settings.size).toBe(500)
     expect(topicDefinition.settings.size).toBe(47)
     expect(groupDefinition.settings.size).toBe(30)
   })

@@ -194,6 +194,8 @@ const UNLISTED: readonly string[] = [
   'log.direct.write.max.bytes',
   'log.truncated.retention.bytes',
   'log.truncated.retention.ms',
+  'max.incremental.fetch.session.cache.bytes',
+  'unclean.handover.enable',
   ...Object.keys(auditSettings),
   ...Object.keys(balancerSettings),
   ...Object.keys(clusterLinkSettings),

@@ -72,6 +72,8 @@ const alerts: Readonly<Record<string, Alert>> = {
       'If the `fault` label is `writes-fail`, [make room on its disk](disks.md#making-room).',
       'If it is `metadata-storage`, add space. The broker learns of no changed retention or deleted topic until then.',
       'If it is `unreachable`, repair the route from the other brokers to its inter-broker listener, or the certificate of that listener.',
+      'If it is `requests-fail`, repair its route to the other brokers, or the login that it uses for them.',
+      'If it is `records-blocked`, look for a wrong MTU, or a proxy or firewall that drops large messages between the brokers.',
       'If it is `cut-off`, repair its route to the controllers.',
       'The broker [returns by itself](half-broken.md). Stop no other broker until then.',
     ],
@@ -84,6 +86,7 @@ const alerts: Readonly<Record<string, Alert>> = {
     steps: [
       '`ottla cluster health` names the fault, and a partition that prevents the handover.',
       'Start the brokers that are down, and repair this one as for [OttlaSteppedAside](#ottlasteppedaside). That loses nothing.',
+      'If the reason is records with acks=0 or acks=1, you can [let it set them aside and hand over](half-broken.md#records-that-only-the-leader-has).',
       'If you cannot wait, stop this broker. Its partitions without another complete replica go offline, and records that only it has, such as those written with acks=1, are lost.',
     ],
   },

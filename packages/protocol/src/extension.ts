@@ -9,7 +9,8 @@ const EXTENSION_TAG = 0x6f74
 /** Some messages can carry several extensions, so the later ones have the next tags. */
 function tagOf({ name }: { readonly name: string }): number {
   if (name.startsWith('Link')) return EXTENSION_TAG + 2
-  return name === 'LogEndReport' ? EXTENSION_TAG + 1 : EXTENSION_TAG
+  if (name === 'FenceCondition') return EXTENSION_TAG + 3
+  return name === 'LogEndReport' || name === 'Padding' ? EXTENSION_TAG + 1 : EXTENSION_TAG
 }
 
 /**

@@ -1,1 +1,7 @@
-export { brokerFaultQuery, brokerFaultReport } from './generated/records/internal.ts'
+export {
+  brokerFaultQuery,
+  brokerFaultReport,
+  fenceCondition,
+  padding,
+  paddingQuery,
+} from './generated/records/internal.ts'

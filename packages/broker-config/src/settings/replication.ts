@@ -126,6 +126,11 @@ export const replicationSettings = {
     'Whether a replica outside the ISR may become leader when no other is available. This can lose records.',
     { importance: 'high' },
   ),
+  'unclean.handover.enable': setting(
+    boolean().default('false'),
+    'cluster-wide',
+    'Whether a leader that cannot replicate steps aside although only it has records that were written with acks=0 or acks=1. It first sets them aside for export, and they then disappear from their topics. Apache Kafka does not have this setting.',
+  ),
   'unclean.leader.election.interval.ms': setting(
     int64().min(1).default('300000'),
     'read-only',
@@ -152,6 +157,11 @@ export const replicationSettings = {
     int32().min(0).default('1000'),
     'read-only',
     'The maximum number of incremental fetch sessions on a broker.',
+  ),
+  'max.incremental.fetch.session.cache.bytes': setting(
+    int64().min(0).default('67108864'),
+    'read-only',
+    "The approximate memory of a broker's fetch sessions. Followers may raise it to twice as much. A client that gets no session uses full fetches. Apache Kafka does not have this setting.",
   ),
   'follower.fetch.last.tiered.offset.enable': setting(
     boolean().default('false'),

@@ -11,6 +11,7 @@ import type { ProducerIds } from '../coordinator/producer-ids.ts'
 import type { ShareHost } from '../coordinator/share-host.ts'
 import type { TransactionAdmission, TransactionCoordinator } from '../coordinator/transaction-coordinator.ts'
 import type { BrokerFault } from '../faults/broker-fault.ts'
+import type { PeerFetch, PeerFetcher } from '../faults/follower-progress.ts'
 import type { LogLevels } from '../instruments/log-levels.ts'
 import type { LagWatch } from '../lag/lag-watch.ts'
 import type { LinkHost } from '../links/link-host.ts'
@@ -58,7 +59,7 @@ export interface NodeServices extends OpenNodeServices {
   /** Cluster links. Present only on brokers. */
   readonly links?: Pick<LinkHost, 'service'>
   /** Finds out whether this broker is half broken. Present only on brokers. */
-  readonly faults?: { fault(): BrokerFault | undefined; noteFollowerFetch(brokerId: number): void }
+  readonly faults?: { fault(): BrokerFault | undefined; noteFetch(fetch: PeerFetch): PeerFetcher | undefined }
   /** Handles Raft requests for the metadata log. Absent on a standalone node and on a broker-only node. */
   readonly quorum: Pick<QuorumMember, 'answer' | 'leader'> | undefined
 }

@@ -18,6 +18,7 @@ export interface OtherBrokersOptions {
 interface PendingRequest {
   /** The target broker's registration at the time that the request was sent. */
   readonly broker: BrokerImage
+  readonly sentMs: number
   readonly reject: (error: KafkaError) => void
   connection?: Connection
 }
@@ -27,6 +28,8 @@ export class OtherBrokers {
   readonly #options: OtherBrokersOptions
   readonly #pool: ConnectionPool
   readonly #pending = new Set<PendingRequest>()
+  /** When a request to each broker last got no response. */
+  readonly #failedMs = new Map<number, number>()
 
   constructor(options: OtherBrokersOptions) {
     const { network, clock, logger, config } = options
@@ -51,7 +54,7 @@ export class OtherBrokers {
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
   ): Promise<Response> {
-    const { image, config } = this.#options
+    const { image, config, clock } = this.#options
     const name = config().interBrokerListenerName
     const broker = image().brokers.get(brokerId)
     const endpoint = broker === undefined ? undefined : endpointOf(broker, name)
@@ -62,7 +65,7 @@ export class OtherBrokers {
     }
     try {
       return await new Promise((resolve, reject) => {
-        const pending: PendingRequest = { broker, reject }
+        const pending: PendingRequest = { broker, sentMs: clock.monotonicMs(), reject }
         this.#pending.add(pending)
         this.#pool
           .get(endpoint.host, endpoint.port, api.name)
@@ -76,8 +79,18 @@ export class OtherBrokers {
       })
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
+      this.#failedMs.set(brokerId, clock.monotonicMs())
       throw new KafkaError('NETWORK_EXCEPTION', `broker ${brokerId} does not respond`, { cause: error })
     }
+  }
+
+  /** Returns the brokers at which a request has failed within the given time, or has waited for longer. */
+  findStalled(stallMs: number): number[] {
+    const sinceMs = this.#options.clock.monotonicMs() - stallMs
+    const ids = new Set<number>()
+    for (const [id, failedMs] of this.#failedMs) if (failedMs >= sinceMs) ids.add(id)
+    for (const { broker, sentMs } of this.#pending) if (sentMs < sinceMs) ids.add(broker.id)
+    return [...ids]
   }
 
   /**

@@ -5,11 +5,18 @@ import type { ReadMetrics } from '../instruments/read-metric.ts'
 const FAULTS = {
   'writes-fail': 'it cannot write its logs, usually because a disk is full',
   unreachable: 'its followers cannot reach it',
+  'records-blocked': 'its followers reach it, but its records do not reach them',
+  'requests-fail': 'its requests to the other brokers fail',
   'cut-off': 'it cannot reach the active controller, which has fenced it',
   'metadata-storage': 'it cannot store metadata',
 } as const
 
 export type FaultKind = keyof typeof FAULTS
+
+/** Whether a leader with this fault cannot replicate its records. */
+export function strandsRecords(kind: FaultKind): boolean {
+  return kind === 'unreachable' || kind === 'records-blocked'
+}
 
 export interface BrokerFault {
   readonly kind: FaultKind

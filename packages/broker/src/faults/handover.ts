@@ -1,4 +1,4 @@
-import { replicaDirectory } from '@ottla/metadata'
+import { type PartitionImage, replicaDirectory } from '@ottla/metadata'
 import type { BrokerStates } from '../replica/leader-state.ts'
 import type { Partition } from '../replica/partition.ts'
 
@@ -14,21 +14,21 @@ export class Handover {
     this.#partitions = partitions
   }
 
-  /** Counts the live brokers that follow a partition which this broker leads. */
-  countFollowers(): number {
+  /** Returns the live brokers that follow a partition which this broker leads. */
+  listFollowers(): Set<number> {
     const ids = new Set<number>()
-    for (const partition of this.#partitions()) {
-      if (partition.isLeader) for (const id of this.#liveOthers(partition)) ids.add(id)
+    for (const { isLeader, image } of this.#partitions()) {
+      if (isLeader) for (const id of image.replicas) if (!ids.has(id) && this.#isLiveOther(image, id)) ids.add(id)
     }
-    return ids.size
+    return ids
   }
 
-  /** Returns the reason that fencing this broker would lose records, harm a partition or help none. */
-  findObstacle(isUnreachable: boolean): string | undefined {
+  /** Returns the reason that fencing this broker would lose committed records, harm a partition or help none. */
+  findObstacle(isStranded: boolean): string | undefined {
     let isUseful = false
     for (const partition of this.#partitions()) {
       if (partition.log.failure !== undefined) continue
-      const obstacle = this.#findNeedOf(partition) ?? this.#findLoss(partition, isUnreachable)
+      const obstacle = this.#findNeedOf(partition) ?? this.#findLoss(partition, isStranded)
       if (obstacle !== undefined) return obstacle
       isUseful ||= toleratesLoss(partition)
     }
@@ -53,15 +53,13 @@ export class Handover {
     return isShort ? `too few other replicas of ${nameOf(partition)} are up` : undefined
   }
 
-  #findLoss(partition: Partition, isUnreachable: boolean): string | undefined {
+  #findLoss(partition: Partition, isStranded: boolean): string | undefined {
     const { isr, eligibleLeaderReplicas, leader } = partition.image
     if (leader === this.#brokerId) {
       if (!this.#liveOthers(partition).some((id) => isr.includes(id) || eligibleLeaderReplicas.includes(id)))
         return `no other live replica has all committed records of ${nameOf(partition)}`
-      if (partition.hasUnreplicatedAcks)
-        return `${nameOf(partition)} has records that were written with acks=0 or acks=1, and are not replicated`
-      // The ISR of an unreachable leader can grow only under another leader.
-      if (isUnreachable) return undefined
+      // The ISR of a leader that cannot replicate grows only under another leader.
+      if (isStranded) return undefined
       if (partition.isHandoverFutile) return `the previous leader of ${nameOf(partition)} has written nothing either`
     }
     const isAtMinimum = isr.includes(this.#brokerId) && isr.length === partition.minInsyncReplicas
@@ -71,9 +69,11 @@ export class Handover {
   }
 
   #liveOthers({ image }: Partition): number[] {
-    return image.replicas.filter(
-      (id) => id !== this.#brokerId && this.#brokers.canBeInSync(id, -1, replicaDirectory(image, id)),
-    )
+    return image.replicas.filter((id) => this.#isLiveOther(image, id))
+  }
+
+  #isLiveOther(image: PartitionImage, id: number): boolean {
+    return id !== this.#brokerId && this.#brokers.canBeInSync(id, -1, replicaDirectory(image, id))
   }
 }
 
@@ -82,6 +82,6 @@ function toleratesLoss({ image, minInsyncReplicas }: Partition): boolean {
   return image.replicas.length > minInsyncReplicas
 }
 
-function nameOf({ topic, partition }: Partition): string {
+export function nameOf({ topic, partition }: Partition): string {
   return `${topic}-${partition}`
 }

@@ -1,34 +1,7 @@
 // @module-tag slow
-import { World } from '@ottla/platform/simulated'
 import { describe, expect, it } from 'vitest'
-import { OBSERVER, ReplicaStage } from '../testing/replica-stage.ts'
-
-/** It needs a new block on the disk. */
-const LARGE = 'x'.repeat(10_000)
-const ALL = [1, 2, 3]
-
-/** Runs three brokers with default timeouts. Broker 3 leads partition 0, and broker 1 leads partition 1. */
-function play(body: (stage: ReplicaStage) => Promise<void>): Promise<void> {
-  const start = async (stage: ReplicaStage) => {
-    await stage.create({ 'min.insync.replicas': '2' }, [[3, 1, 2], ALL])
-    expect(await stage.write(3, 'first')).toBe('NONE')
-    await body(stage)
-  }
-  return ReplicaStage.run({}, start, new World('half broken'), ALL)
-}
-
-const fillDisk = ({ cluster }: ReplicaStage, id: number) =>
-  cluster.node(id).node.disk.faults.add({ path: /^\/data\/t-/, kind: 'full', operations: ['write'] })
-const block = ({ world }: ReplicaStage, id: number, from = ALL) => {
-  for (const other of from) world.network.block(`node-${other}`, `node-${id}`, 9092)
-}
-const healthOf = ({ cluster }: ReplicaStage, id: number) => cluster.node(id).broker.health
-const countReady = (stage: ReplicaStage) => ALL.filter((id) => healthOf(stage, id).isReady).length
-const linesWith = ({ world }: ReplicaStage, text: string) =>
-  world.log
-    .lines()
-    .map((line) => JSON.stringify(line))
-    .filter((line) => line.includes(text))
+import { ALL, block, countReady, fillDisk, healthOf, LARGE, linesWith, play } from '../testing/half-broken.ts'
+import { OBSERVER, type ReplicaStage } from '../testing/replica-stage.ts'
 
 describe('a broker with a full disk', () => {
   it('leaves the ISR within 5 seconds, stays away while it is full, and returns', () =>
@@ -92,17 +65,6 @@ describe('a leader that its followers cannot reach', () => {
       expect(healthOf(stage, 3).reasons[0]).toMatch(/its followers cannot reach it/)
       stage.world.network.heal()
       await stage.until('1: 1,2,3')
-      expect(await stage.read(3)).toEqual(['first', 'second'])
-    }))
-
-  it('stays while only it has a record that it has acknowledged', () =>
-    play(async (stage) => {
-      block(stage, 3)
-      expect(await stage.write(3, 'second', { acks: 1 })).toBe('NONE')
-      await stage.until('3: 3')
-      expect(stage.cluster.node(3).node.metric('kafka_server_cannot_step_aside', { fault: 'unreachable' })).toBe(1)
-      stage.world.network.heal()
-      await stage.until('3: 1,2,3')
       expect(await stage.read(3)).toEqual(['first', 'second'])
     }))
 

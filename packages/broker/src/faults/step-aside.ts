@@ -1,8 +1,10 @@
 import type { BrokerConfig } from '@ottla/broker-config'
 import type { MetadataImage } from '@ottla/metadata'
 import { type Clock, type Logger, noteSituation, type Timer } from '@ottla/platform'
-import { type BrokerFault, describeFault, type FaultKind } from './broker-fault.ts'
-import { CHECK_MS, type FaultDetector } from './fault-detector.ts'
+import type { LeaderMode } from '../replica/partition.ts'
+import { type BrokerFault, describeFault, type FaultKind, strandsRecords } from './broker-fault.ts'
+import type { EarlyAcks } from './early-acks.ts'
+import { CHECK_MS, type FaultDetector, listLivePeers } from './fault-detector.ts'
 import type { Handover } from './handover.ts'
 
 /** Brokers with the same fault decide at different times within this span, so that each sees what the others did. */
@@ -17,8 +19,17 @@ type State =
   | { readonly name: 'serving' }
   /** The broker has a fault, and waits for its turn or for the end of an obstacle. */
   | { readonly name: 'faulty'; readonly kind: FaultKind; readonly sinceMs: number; readonly obstacle?: string }
-  /** The broker asks to be fenced. It keeps following, and sends clients to the new leaders. */
-  | { readonly name: 'aside'; kind: FaultKind; readonly sinceMs: number; lastFaultMs: number }
+  /**
+   * The broker asks to be fenced, on the condition that the other live brokers stay. It keeps following, and sends clients
+   * to the new leaders.
+   */
+  | {
+      readonly name: 'aside'
+      kind: FaultKind
+      readonly sinceMs: number
+      lastFaultMs: number
+      readonly liveIds: readonly number[]
+    }
   /** The broker's metadata is stale and would mislead clients, so it also closes its ports. */
   | { readonly name: 'suspended'; readonly kind: FaultKind }
 
@@ -27,10 +38,12 @@ export interface StepAsideOptions {
   readonly logger: Logger
   readonly config: BrokerConfig
   readonly image: () => MetadataImage
-  readonly detector: Pick<FaultDetector, 'detect' | 'forgetSilence' | 'reachesController'>
+  readonly detector: Pick<FaultDetector, 'detect' | 'forgetStalls' | 'reachesController'>
   readonly handover: Pick<Handover, 'findObstacle' | 'findNeed'>
+  readonly earlyAcks: Pick<EarlyAcks, 'findObstacle'>
   /** Sets `WantFence` in the broker's heartbeats. */
-  readonly setFenced: (isFenced: boolean) => void
+  readonly setFenced: (isFenced: boolean, liveBrokerIds?: readonly number[]) => void
+  readonly setMode: (mode: LeaderMode) => void
   readonly server: () => { suspend(reason: string): void; resume(): boolean }
 }
 
@@ -80,12 +93,17 @@ export class StepAside {
       // An image that shows this broker as fenced no longer names it as the leader of partitions that have moved.
       if (this.#isFenced && this.#options.server().resume()) this.#return('its metadata is current again')
     } else if (state.name === 'aside') this.#checkReturn(state, kind)
-    else if (kind === undefined) this.#state = { name: 'serving' }
+    else if (kind === undefined) this.#serve()
     else this.#checkHandover(kind)
   }
 
+  #serve(): void {
+    this.#state = { name: 'serving' }
+    this.#options.setMode('normal')
+  }
+
   #suspend(kind: FaultKind): void {
-    const { logger, server, setFenced } = this.#options
+    const { logger, server, setFenced, setMode } = this.#options
     server().suspend(`the broker ${describeFault({ kind })}`)
     if (this.#state.name === 'suspended') return
     this.#state = { name: 'suspended', kind }
@@ -96,20 +114,19 @@ export class StepAside {
       noteSituation('broker-cannot-store-metadata')
       logger.error({}, 'the broker cannot store metadata; it serves no clients until it can')
     }
+    setMode('handing-over')
     setFenced(true)
   }
 
   #checkHandover(kind: FaultKind): void {
-    const { clock, logger, config, image, detector, handover, setFenced } = this.#options
+    const { clock, logger, config, image, setFenced, setMode } = this.#options
     const nowMs = clock.monotonicMs()
     const ids = [...image().brokers.keys()]
     if (ids.length === 1) return
     if (this.#state.name !== 'faulty' || this.#state.kind !== kind)
       this.#state = { name: 'faulty', kind, sinceMs: nowMs }
     const state = this.#state
-    const obstacle = detector.reachesController
-      ? handover.findObstacle(kind === 'unreachable')
-      : 'it reaches no active controller'
+    const obstacle = this.#prepareHandover(kind)
     if (obstacle !== undefined) {
       if (state.obstacle === undefined) logger.warn({ fault: kind, obstacle }, 'the broker cannot step aside')
       this.#state = { ...state, obstacle, sinceMs: nowMs + CHECK_MS }
@@ -117,15 +134,31 @@ export class StepAside {
     }
     const rank = ids.filter((id) => id < config.nodeId).length
     if (rank > 0 && nowMs - state.sinceMs < (STAGGER_MS * rank) / ids.length - CHECK_MS / 2) return
-    noteSituation(kind === 'unreachable' ? 'unreachable-broker-steps-aside' : 'full-broker-steps-aside')
+    noteSituation('full-broker-steps-aside', kind === 'writes-fail')
+    noteSituation('unreachable-broker-steps-aside', kind === 'unreachable')
+    noteSituation('broker-with-blocked-records-steps-aside', kind === 'records-blocked')
+    noteSituation('broker-with-failing-requests-steps-aside', kind === 'requests-fail')
     this.#doublings = nowMs - this.#returnedMs < RELAPSE_MS ? Math.min(this.#doublings + 1, DOUBLINGS_MAX) : 0
-    this.#state = { name: 'aside', kind, sinceMs: nowMs, lastFaultMs: nowMs }
+    const liveIds = listLivePeers(image(), config.nodeId)
+    this.#state = { name: 'aside', kind, sinceMs: nowMs, lastFaultMs: nowMs, liveIds }
     logger.warn({ fault: kind }, 'the broker steps aside, so that others take over its partitions')
-    setFenced(true)
+    setMode('handing-over')
+    setFenced(true, liveIds)
+  }
+
+  /** Keeps the broker from acknowledging more records that only it has, and returns the obstacle to a handover. */
+  #prepareHandover(kind: FaultKind): string | undefined {
+    const { detector, handover, earlyAcks, setMode } = this.#options
+    const isStranded = strandsRecords(kind)
+    const obstacle = detector.reachesController ? handover.findObstacle(isStranded) : 'it reaches no active controller'
+    if (isStranded) setMode('stranded')
+    // Under steady writes with acks=1, there would never be a moment at which the followers have all of them.
+    else setMode(obstacle === undefined ? 'handing-over' : 'normal')
+    return obstacle ?? earlyAcks.findObstacle(isStranded)
   }
 
   #checkReturn(state: State & { name: 'aside' }, kind: FaultKind | undefined): void {
-    const { clock, config, detector, handover } = this.#options
+    const { clock, config, image, detector, handover } = this.#options
     const nowMs = clock.monotonicMs()
     if (kind !== undefined) {
       state.kind = kind
@@ -134,6 +167,8 @@ export class StepAside {
     if (!this.#isFenced) {
       // The decision would be outdated by the time that a controller is back.
       if (!detector.reachesController) this.#return('it reaches no active controller')
+      else if (state.liveIds.some((id) => image().brokers.get(id)?.isFenced !== false))
+        this.#return('another broker has left first')
       return
     }
     const factor = 2 ** this.#doublings
@@ -141,15 +176,16 @@ export class StepAside {
     if (need !== undefined) this.#return(need)
     else if (nowMs - state.lastFaultMs > (config.brokerSessionTimeoutMs / 2) * factor)
       this.#return('its fault has ended')
-    else if (kind === 'unreachable' && nowMs - state.sinceMs > TRIAL_MS * factor) this.#return('it may be reachable')
+    else if (kind !== undefined && strandsRecords(kind) && nowMs - state.sinceMs > TRIAL_MS * factor)
+      this.#return('it may be reachable')
   }
 
   #return(reason: string): void {
     const { clock, logger, detector, setFenced } = this.#options
     if (this.#state.name === 'aside') this.#returnedMs = clock.monotonicMs()
-    this.#state = { name: 'serving' }
+    this.#serve()
     logger.info({ reason }, 'the broker returns to service')
-    detector.forgetSilence()
+    detector.forgetStalls()
     setFenced(false)
   }
 }

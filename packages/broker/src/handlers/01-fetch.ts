@@ -1,7 +1,10 @@
 import { RACK_AWARE_SELECTOR } from '@ottla/broker-config'
-import { type ErrorName, errorCodes, KafkaError, type MessageInput, ZERO_UUID } from '@ottla/protocol'
+import { type ErrorName, errorCodes, hasExtension, KafkaError, type MessageInput, ZERO_UUID } from '@ottla/protocol'
+import { paddingQuery } from '@ottla/protocol/internal'
 import { type FetchRequest, type FetchResponse, fetchApi } from '@ottla/protocol/messages'
 import type { AuthorizedTopic } from '../access/authorized.ts'
+import type { PeerFetch, PeerFetcher } from '../faults/follower-progress.ts'
+import { createPadding } from '../faults/peer-probes.ts'
 import type { FetchCaller, FetchTarget, SessionPartition, TargetKey } from '../replica/fetch-session.ts'
 import type { FetchContext } from '../replica/fetch-sessions.ts'
 import { DEBUGGING_REPLICA_ID, type Reader } from '../replica/reader.ts'
@@ -26,8 +29,17 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
 
   handle(request, context) {
     const reader = readerOf(request, context)
-    if (reader.kind === 'follower' && context.access.rights.sees('CLUSTER_ACTION', 'CLUSTER', CLUSTER_NAME))
-      context.access.cluster('CLUSTER_ACTION').faults?.noteFollowerFetch(reader.brokerId)
+    let fetcher: PeerFetcher | undefined
+    if (reader.kind === 'follower' && context.access.rights.sees('CLUSTER_ACTION', 'CLUSTER', CLUSTER_NAME)) {
+      const kind = kindOf(request)
+      const sender = {
+        brokerId: reader.brokerId,
+        clientId: context.clientId ?? '',
+        connectionId: context.connection.id,
+      }
+      fetcher = context.access.cluster('CLUSTER_ACTION').faults?.noteFetch({ ...sender, kind })
+      if (kind === 'probe') return { unknownTags: createPadding() }
+    }
     const fetch = beginSession(request, reader, context)
     if (typeof fetch === 'string') return { errorCode: errorCodes[fetch] }
     const visited = new FetchedPartitions(fetch.partitions, (partition) =>
@@ -35,7 +47,11 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
     )
     fetch.listener = visited
     const partitions = visited.listAsked()
-    const respond = () => responseOf(fetch, visited.all, reader, context)
+    const respond = () => {
+      const response = responseOf(fetch, visited.all, reader, context)
+      if (fetcher !== undefined) fetcher.sentBytes = context.recordBytes
+      return response
+    }
     if (partitions.length === 0 && !fetch.hasSkipped) return respond()
     const memoryBytes = reader.kind === 'follower' ? Number.POSITIVE_INFINITY : context.recordBytesMax
     if (memoryBytes === 0) {
@@ -87,6 +103,12 @@ export const handler = defineHandler<FetchRequest, FetchResponse>({
   },
 })
 
+function kindOf(request: FetchRequest): PeerFetch['kind'] {
+  if (request.sessionEpoch > 0) return 'incremental'
+  if (request.sessionEpoch === 0 || request.topics.length > 0) return 'full'
+  return hasExtension(paddingQuery, request) ? 'probe' : 'ping'
+}
+
 /** Builds an empty response. The session is not updated, so the next fetch returns the same partitions. */
 function withoutRecords(fetch: FetchContext): MessageInput<FetchResponse> {
   return { sessionId: fetch.isFull ? 0 : fetch.sessionIdOf() }
@@ -108,7 +130,7 @@ function readerOf(request: FetchRequest, context: RequestContext): Reader {
   const brokerId = replicaIdOf(request, context)
   if (brokerId >= 0) return { kind: 'follower', brokerId, brokerEpoch: request.replicaState.replicaEpoch }
   const isolation = isolationLevel === 1 ? 'read-committed' : 'read-uncommitted'
-  if (brokerId === DEBUGGING_REPLICA_ID) return { kind: 'consumer', isolation, mayUseFollower: true }
+  if (brokerId === DEBUGGING_REPLICA_ID) return { kind: 'consumer', isolation, mayUseFollower: true, isDebugging: true }
   // From version 11, any replica may serve a consumer (KIP-392). The replica selector only decides whether the leader
   // redirects the consumer to a follower.
   if (context.apiVersion < 11) return { kind: 'consumer', isolation }
@@ -158,7 +180,7 @@ function callerOf(
     return { key: `${connection.id} ${maxBytes < 0} ${reader.brokerId} ${reader.brokerEpoch} ${isAllowed}` }
   }
   return {
-    key: `${maxBytes < 0} ${reader.isolation} ${reader.mayUseFollower} ${reader.rack ?? ''}`,
+    key: `${maxBytes < 0} ${reader.isolation} ${reader.mayUseFollower} ${reader.isDebugging} ${reader.rack ?? ''}`,
     mayRead: rights.hasAuthorizer ? (topic) => rights.may('READ', 'TOPIC', topic) : undefined,
     permissionsKey: rights.key,
   }

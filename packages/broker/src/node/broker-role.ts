@@ -137,11 +137,14 @@ export class BrokerRole {
       replicas: this.#replicas,
       fetchers: this.#fetchers,
       isrChanges: this.#isrChanges,
+      others: () => this.#coordinators.others,
+      currentConfig: config,
       server: () => this.server,
       registration: () => this.#registration!,
     })
     const slotCount = options.config.maxIncrementalFetchSessionCacheSlots
-    this.#fetchSessions = new FetchSessions({ slotCount, clock, random })
+    const bytesMax = options.config.maxIncrementalFetchSessionCacheBytes
+    this.#fetchSessions = new FetchSessions({ slotCount, bytesMax, clock, random })
   }
 
   /** The client listeners, with their bound ports. */

@@ -1,6 +1,9 @@
+import type { BrokerConfig } from '@ottla/broker-config'
 import type { BrokerLifecycle } from '@ottla/controller'
 import type { Part } from '@ottla/platform'
+import type { OtherBrokers } from '../coordinator/other-brokers.ts'
 import { type BrokerFault, faultMetrics } from '../faults/broker-fault.ts'
+import { EarlyAcks } from '../faults/early-acks.ts'
 import { FaultDetector } from '../faults/fault-detector.ts'
 import { Handover } from '../faults/handover.ts'
 import { PeerProbes } from '../faults/peer-probes.ts'
@@ -17,20 +20,23 @@ interface WatchedBroker {
   readonly replicas: LocalReplicas
   readonly fetchers: ReplicaFetchers
   readonly isrChanges: IsrChanges
+  readonly others: () => OtherBrokers
+  /** The settings with their dynamic values. */
+  readonly currentConfig: () => BrokerConfig
   readonly server: () => SocketServer
   readonly registration: () => BrokerLifecycle
 }
 
 export interface FaultWatch extends Part {
   fault(): BrokerFault | undefined
-  noteFollowerFetch(brokerId: number): void
+  noteFetch: FaultDetector['noteFetch']
 }
 
 /** Wires up the parts with which a half-broken broker steps aside. */
 export function watchFaults(
   { options: { platform, config }, security, monitor }: NodeParts,
   cluster: Cluster,
-  { replicas, fetchers, isrChanges, server, registration }: WatchedBroker,
+  { replicas, fetchers, isrChanges, others, currentConfig, server, registration }: WatchedBroker,
 ): FaultWatch {
   const { clock, logger, metrics } = platform
   const image = () => cluster.metadata.image
@@ -47,13 +53,28 @@ export function watchFaults(
     probes,
     isMetadataFailing: () => monitor.metadataStorage.failure !== undefined && !cluster.isOnlyVoter,
     lastHeartbeatMs: () => registration().lastResponseMs,
-    quietLeaders: (quietMs) => fetchers.findQuietLeaders(quietMs),
+    stalledPeers: (stallMs) => [...fetchers.findQuietLeaders(stallMs), ...others().findStalled(stallMs)],
   })
-  const setFenced = (isFenced: boolean) => {
-    isrChanges.isHandingOver = isFenced
-    registration().setFenced(isFenced)
-  }
-  const stepAside = new StepAside({ clock, logger, config, image, detector, handover, setFenced, server })
+  const earlyAcks = new EarlyAcks({
+    clock,
+    logger,
+    partitions,
+    maySetAside: () => currentConfig().uncleanHandoverEnable,
+  })
+  const stepAside = new StepAside({
+    clock,
+    logger,
+    config,
+    image,
+    detector,
+    handover,
+    earlyAcks,
+    server,
+    setFenced: (isFenced, liveBrokerIds) => registration().setFenced(isFenced, liveBrokerIds),
+    setMode: (mode) => {
+      isrChanges.mode = mode
+    },
+  })
   let stopWaiting = () => {}
   let isStarted = false
   // A node that is the whole cluster has nobody to hand over to, and need not wake up for checks.
@@ -65,7 +86,7 @@ export function watchFaults(
   return {
     name: 'fault watch',
     fault: () => stepAside.fault,
-    noteFollowerFetch: (brokerId) => detector.noteFollowerFetch(brokerId),
+    noteFetch: (fetch) => detector.noteFetch(fetch),
     async start() {
       monitor.faults = stepAside
       observeTable(metrics, faultMetrics, stepAside)

@@ -34,6 +34,14 @@ export function keyOf({ topic, topicId, partition }: TargetKey): string {
   return topic === '' ? `${topicId}/${partition}` : `${topic}/${partition}`
 }
 
+/**
+ * Estimates the heap that a partition takes in a session. The topic's name is in its target and its key, and
+ * a client chooses its length.
+ */
+export function sizeOfTarget({ topic }: TargetKey): number {
+  return PARTITION_BYTES + 4 * topic.length
+}
+
 /** A partition in a fetch session: its fetch parameters, and the offsets in the last response. */
 export class SessionPartition implements IdleWatcher {
   target: FetchTarget
@@ -107,6 +115,7 @@ export class FetchSession {
   #callerKey: string | undefined
   #permissionsKey: string | undefined
   #nextOrder = 0
+  #partitionBytes = 0
 
   constructor(options: {
     id: number
@@ -122,6 +131,11 @@ export class FetchSession {
     this.lastUsedMs = options.createdMs
     this.partitions = options.partitions
     for (const partition of this.partitions.values()) this.#add(partition)
+  }
+
+  /** An estimate of the session's memory. */
+  get sizeBytes(): number {
+    return SESSION_BYTES + this.#partitionBytes + 2 * (this.#callerKey?.length ?? 0)
   }
 
   /** Applies a request. `lastUsedMs` must still be the time of the previous one. */
@@ -200,6 +214,7 @@ export class FetchSession {
 
   #add(partition: SessionPartition): SessionPartition {
     partition.session = this
+    this.#partitionBytes += sizeOfTarget(partition.target)
     this.moveToEnd(partition)
     this.#ready.push(partition)
     return partition
@@ -208,7 +223,11 @@ export class FetchSession {
   #remove(partition: SessionPartition): void {
     this.wake(partition)
     partition.session = undefined
+    this.#partitionBytes -= sizeOfTarget(partition.target)
   }
 }
 
 const NOT_ANSWERED = -2
+export const SESSION_BYTES = 1024
+/** Includes the watch that an idle partition leaves with its replica. */
+const PARTITION_BYTES = 640

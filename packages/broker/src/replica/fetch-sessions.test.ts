@@ -25,6 +25,8 @@ function target(partition: number, fields: Partial<FetchTarget> = {}): FetchTarg
   }
 }
 
+const targets = (count: number) => Array.from({ length: count }, (_, partition) => target(partition))
+
 function claim(fields: Partial<FetchSessionRequest>): FetchSessionRequest {
   return {
     sessionId: 0,
@@ -45,11 +47,11 @@ const nothingNew: PartitionSummary = {
   logStartOffset: 0,
 }
 
-function setUp(slotCount = 10) {
+function setUp(slotCount = 10, bytesMax = 2 ** 30) {
   const clock = new SteppedClock()
   let next = 0
   const random = { float: () => 0, integer: () => (next += 1), bytes: (count: number) => new Uint8Array(count) }
-  const sessions = new FetchSessions({ slotCount, clock, random })
+  const sessions = new FetchSessions({ slotCount, bytesMax, clock, random })
   const begin = (fields: Partial<FetchSessionRequest>): FetchContext => {
     const context = sessions.begin(claim(fields))
     if (typeof context === 'string') throw new Error(context)
@@ -139,6 +141,27 @@ describe('FetchSessions', () => {
     clock.ms = 300_000
     expect(answer(begin({ targets: [target(0)] })).sessionId).toBeGreaterThan(0)
     expect(sessions.begin(claim({ sessionId: large, sessionEpoch: 1 }))).toBe('FETCH_SESSION_ID_NOT_FOUND')
+  })
+
+  it('keeps abandoned sessions within the memory limit, and evicts them for new ones', () => {
+    const { sessions, clock, begin, answer } = setUp(1_000, 1_000_000)
+    const open = (isFollower = false) => answer(begin({ isFollower, targets: targets(100) })).sessionId
+    const ids = Array.from({ length: 100 }, () => open())
+    expect([ids[0], ids.at(-1)]).toEqual([1, 0])
+    expect(sessions.partitionCount).toBeLessThanOrEqual(1_500)
+    expect(open(true)).toBeGreaterThan(0)
+    clock.ms = 120_001
+    expect(open()).toBeGreaterThan(0)
+    expect(sessions.sizeBytes).toBeLessThanOrEqual(1_000_000)
+  })
+
+  it('counts the names of topics, and closes a session that outgrows the limit', () => {
+    const { sessions, begin, answer } = setUp(10, 1_000_000)
+    const long = targets(10).map((each) => ({ ...each, topic: 'x'.repeat(30_000) }))
+    expect(answer(begin({ targets: long })).sessionId).toBe(0)
+    const { sessionId } = answer(begin({ targets: targets(1) }))
+    expect(sessions.begin(claim({ sessionId, sessionEpoch: 1, targets: long }))).toBe('FETCH_SESSION_ID_NOT_FOUND')
+    expect(sessions.sizeBytes).toBe(0)
   })
 
   it('reads a duplicate partition once, using its last entry', () => {

@@ -6,7 +6,9 @@ import {
   type FetchTarget,
   keyOf,
   type PartitionSummary,
+  SESSION_BYTES,
   SessionPartition,
+  sizeOfTarget,
   type TargetKey,
 } from './fetch-session.ts'
 import type { EndIdleWatch } from './replicas.ts'
@@ -54,14 +56,16 @@ export interface FetchContext {
 export class FetchSessions {
   evictionCount = 0
   readonly #slotCount: number
+  readonly #bytesMax: number
   readonly #clock: Clock
   readonly #random: Random
   /** The sessions by id, least recently used first. */
   readonly #sessions = new Map<number, FetchSession>()
 
-  /** `slotCount` is `max.incremental.fetch.session.cache.slots`. */
-  constructor(options: { slotCount: number; clock: Clock; random: Random }) {
+  /** The limits are `max.incremental.fetch.session.cache.slots` and `max.incremental.fetch.session.cache.bytes`. */
+  constructor(options: { slotCount: number; bytesMax?: number; clock: Clock; random: Random }) {
     this.#slotCount = options.slotCount
+    this.#bytesMax = options.bytesMax ?? Number.POSITIVE_INFINITY
     this.#clock = options.clock
     this.#random = options.random
   }
@@ -74,6 +78,13 @@ export class FetchSessions {
     let count = 0
     for (const session of this.#sessions.values()) count += session.partitions.size
     return count
+  }
+
+  /** An estimate of the memory of all sessions. */
+  get sizeBytes(): number {
+    let sizeBytes = 0
+    for (const session of this.#sessions.values()) sizeBytes += session.sizeBytes
+    return sizeBytes
   }
 
   begin(claim: FetchSessionRequest): FetchContext | ErrorName {
@@ -90,10 +101,10 @@ export class FetchSessions {
     if (session === undefined) return 'FETCH_SESSION_ID_NOT_FOUND'
     if (session.epoch !== sessionEpoch) return 'INVALID_FETCH_SESSION_EPOCH'
     if (session.usesTopicIds !== usesTopicIds) return 'FETCH_SESSION_TOPIC_ID_ERROR'
-    const countBefore = session.partitions.size
+    const bytesBefore = session.sizeBytes
     session.update(claim.targets, claim.forgotten, claim.caller)
-    if (session.partitions.size > countBefore && this.partitionCount > partitionLimit(session.isFollower)) {
-      // The cache is over its partition limit. The client falls back to full fetches.
+    if (session.sizeBytes > bytesBefore && !this.#makeRoomForBytes(session.isFollower, session.sizeBytes, session)) {
+      // The client falls back to full fetches.
       this.#close(sessionId)
       this.evictionCount += 1
       return 'FETCH_SESSION_ID_NOT_FOUND'
@@ -117,7 +128,9 @@ export class FetchSessions {
   /** Opens a session and returns its id, or 0 if the cache has no room. */
   #open(claim: FetchSessionRequest, partitions: ReadonlyMap<string, SessionPartition>): number {
     const nowMs = this.#clock.monotonicMs()
-    if (!this.#makeRoomForPartitions(claim.isFollower, partitions.size, nowMs)) return NO_SESSION
+    let sizeBytes = SESSION_BYTES
+    for (const { target } of partitions.values()) sizeBytes += sizeOfTarget(target)
+    if (!this.#makeRoomForBytes(claim.isFollower, sizeBytes)) return NO_SESSION
     if (!this.#makeRoom(claim.isFollower, partitions.size, nowMs)) return NO_SESSION
     let id = NO_SESSION
     while (id === NO_SESSION || this.#sessions.has(id)) id = this.#random.integer(2 ** 31)
@@ -133,17 +146,25 @@ export class FetchSessions {
     return id
   }
 
-  /** Evicts abandoned sessions, and sessions that are far larger than the new one. */
-  #makeRoomForPartitions(isFollower: boolean, count: number, nowMs: number): boolean {
-    let excess = this.partitionCount + count - partitionLimit(isFollower)
-    for (const { id, partitions, lastUsedMs } of this.#sessions.values()) {
-      if (excess <= 0) break
-      if (nowMs - lastUsedMs <= EVICTION_MS && partitions.size <= Math.max(2 * count, PARTITIONS_MAX / 10)) continue
-      excess -= partitions.size
-      this.#close(id)
+  /**
+   * Returns whether a session of this size fits, for which it evicts abandoned sessions and far larger ones. Followers may
+   * use twice the limit, so that consumers cannot force replication into full fetches.
+   */
+  #makeRoomForBytes(isFollower: boolean, sizeBytes: number, growing?: FetchSession): boolean {
+    const limitBytes = isFollower ? 2 * this.#bytesMax : this.#bytesMax
+    if (sizeBytes > limitBytes) return false
+    const nowMs = this.#clock.monotonicMs()
+    let excessBytes = this.sizeBytes + (growing === undefined ? sizeBytes : 0) - limitBytes
+    for (const session of this.#sessions.values()) {
+      if (excessBytes <= 0) break
+      const isLarge = session.sizeBytes > Math.max(2 * sizeBytes, this.#bytesMax / 10)
+      const mayEvict = nowMs - session.lastUsedMs > EVICTION_MS || (isLarge && (isFollower || !session.isFollower))
+      if (session === growing || !mayEvict) continue
+      excessBytes -= session.sizeBytes
+      this.#close(session.id)
       this.evictionCount += 1
     }
-    return excess <= 0
+    return excessBytes <= 0
   }
 
   /**
@@ -249,17 +270,4 @@ const NO_SESSION = 0
 const FULL_EPOCH = 0
 const FINAL_EPOCH = -1
 const EPOCH_MAX = 0x7fffffff
-/**
- * The most partitions that all fetch sessions together may hold, or twice as many when a follower adds them. The count
- * includes partitions that do not exist, because sessions keep those too and report them in every response.
- */
-const PARTITIONS_MAX = 500_000
 const EVICTION_MS = 120_000
-
-/**
- * Returns the limit on partitions in all fetch sessions. Followers get a higher limit than consumers, so that consumers
- * cannot force replication into full fetches.
- */
-function partitionLimit(isFollower: boolean): number {
-  return isFollower ? 2 * PARTITIONS_MAX : PARTITIONS_MAX
-}

@@ -5,7 +5,7 @@ import { type ErrorName, errorNameOf, KafkaError, type Uuid } from '@ottla/proto
 import { type AlterPartitionRequest, alterPartitionRequest } from '@ottla/protocol/messages'
 import { partitionKey } from '@ottla/storage'
 import type { IsrProposal } from './leader-state.ts'
-import type { InSyncReplicas, IsrProposer, Partition } from './partition.ts'
+import type { InSyncReplicas, IsrProposer, LeaderMode, Partition } from './partition.ts'
 import type { ReplicationCounters } from './replication-metrics.ts'
 
 export interface IsrChangesOptions {
@@ -33,7 +33,7 @@ type Answer = { readonly errorName: ErrorName; readonly partitionEpoch: number }
  */
 export class IsrChanges implements InSyncReplicas {
   readonly lagMaxMs: number
-  isHandingOver = false
+  mode: LeaderMode = 'normal'
   readonly #options: IsrChangesOptions
   readonly #warningLogger: Logger
   readonly #waiting = new Map<IsrProposer, IsrProposal>()

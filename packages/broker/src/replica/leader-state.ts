@@ -239,11 +239,14 @@ export class LeaderState {
     return this.#propose(isr)
   }
 
-  /** Proposes to remove the followers that have lagged for too long. Returns `undefined` if there are none. */
-  proposeToShrink(logEndOffset: number): IsrProposal | undefined {
+  /**
+   * Proposes to remove the followers that have lagged for too long. Returns `undefined` if there are none, or if fewer than
+   * `remainingMin` replicas would remain.
+   */
+  proposeToShrink(logEndOffset: number, remainingMin = 1): IsrProposal | undefined {
     if (this.#proposal !== undefined) return undefined
-    const isr = this.#isr.filter((id) => id === this.#brokerId || !this.#isLagging(id, logEndOffset))
-    return isr.length === this.#isr.length ? undefined : this.#propose(isr)
+    const isr = this.#isr.filter((id) => id === this.#brokerId || !this.isLagging(id, logEndOffset))
+    return isr.length === this.#isr.length || isr.length < remainingMin ? undefined : this.#propose(isr)
   }
 
   /** Proposes to remove a follower that no longer has the committed records from the ISR and the ELR. */
@@ -309,12 +312,9 @@ export class LeaderState {
     return this.#options.brokers.canBeInSync(id, brokerEpoch, directory)
   }
 
-  /**
-   * Whether an in-sync follower has lagged for too long. At the start of an epoch, every follower gets the full lag
-   * time.
-   */
-  #isLagging(id: number, logEndOffset: number): boolean {
-    const { nowMs, lagMaxMs } = this.#options
+  /** Whether a follower has lagged for too long. At the start of an epoch, every follower gets the full lag time. */
+  isLagging(id: number, logEndOffset: number, lagMaxMs = this.#options.lagMaxMs): boolean {
+    const { nowMs } = this.#options
     const follower = this.#followers.get(id)
     if (follower?.endOffset === logEndOffset) return false
     return nowMs() - Math.max(follower?.caughtUpMs ?? this.#beganMs, this.#beganMs) > lagMaxMs

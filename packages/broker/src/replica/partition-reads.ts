@@ -251,6 +251,9 @@ function resultWithoutRead(partition: Partition, asked: AskedPartition, reader: 
   const mayUseFollower = reader.kind === 'consumer' && reader.mayUseFollower === true
   const rejection = partition.requestError(asked.currentLeaderEpoch, rack !== undefined || mayUseFollower)
   if (rejection !== undefined) return failedFetch(rejection)
+  if (reader.kind === 'consumer' && !reader.isDebugging && partition.turnsAway(rack !== undefined)) {
+    return failedFetch('NOT_LEADER_OR_FOLLOWER')
+  }
   if (reader.kind === 'follower' && !partition.hasFollower(reader.brokerId, reader.brokerEpoch)) {
     return failedFetch('NOT_LEADER_OR_FOLLOWER')
   }

@@ -60,12 +60,20 @@ interface FailedWrites {
   readonly logEndOffset: number
 }
 
+/**
+ * How the leaders of a half-broken broker treat writes. With `handing-over`, they may lose their leadership at any moment,
+ * so acks=1 waits for the followers. With `stranded`, their records reach no follower, so they accept none from clients.
+ */
+export type LeaderMode = 'normal' | 'handing-over' | 'stranded'
+
+const STRANDED = 'the leader cannot replicate records; ottla cluster health names its fault'
+
 /** A leader's access to broker state and to ISR changes. */
 export interface InSyncReplicas extends BrokerStates {
   /** The time that a follower may lag before it is removed from the ISR (`replica.lag.time.max.ms`). */
   readonly lagMaxMs: number
-  /** Whether this broker has asked to be fenced, so that it may lose its leaderships at any moment. */
-  readonly isHandingOver?: boolean
+  /** `normal` if it is absent. */
+  readonly mode?: LeaderMode
   /**
    * Sends a proposed ISR change to the controller. If it succeeds, the new ISR arrives in a metadata update. If it
    * fails, `onProposalRejected` is called.
@@ -101,6 +109,8 @@ export class Partition {
   #handedOver: FailedWrites | undefined
   /** The end of the records whose producers did not wait for this leader's followers. */
   #earlyAckEndOffset = 0
+  /** The end of those among them that are set aside for export. */
+  #setAsideEndOffset = 0
   /** Fetches that wait for the high watermark or the last stable offset to advance. */
   readonly #consumers = new Set<PartitionWatcher>()
   /** Fetches that wait for the log end offset to advance. */
@@ -225,6 +235,9 @@ export class Partition {
     this.#takeRole()
     // A new leader always has a new epoch.
     if (before.leaderEpoch !== image.leaderEpoch) this.#notifyChange()
+    else if (before.isr.includes(this.#brokerId) && !image.isr.includes(this.#brokerId)) {
+      for (const consumer of [...this.#consumers]) consumer.onChanged(this)
+    }
   }
 
   setSettings(settings: PartitionSettings): void {
@@ -253,6 +266,15 @@ export class Partition {
     return undefined
   }
 
+  /**
+   * Whether this follower sends a consumer back to the leader, because it may never get the next record. A leader redirects
+   * consumers only to in-sync replicas, and they stay there until they get an error.
+   */
+  turnsAway(isRedirected: boolean): boolean {
+    if (this.isLeader || this.#image.isr.includes(this.#brokerId)) return false
+    return isRedirected || this.#inSync.mode === 'handing-over'
+  }
+
   /** Appends records. Their order in the log is fixed when this returns, before the promise resolves. */
   append(
     records: Uint8Array,
@@ -276,6 +298,8 @@ export class Partition {
       (acks === -1 && !this.#hasEnoughReplicas() ? 'NOT_ENOUGH_REPLICAS' : undefined)
     if (rejection !== undefined) return Promise.resolve(failedProduce(rejection, this.log.failure?.clientMessage))
     if (this.linked !== undefined) return Promise.resolve(resultOfLinkedWrite(this.topic, this.linked, records, origin))
+    if (this.#mode === 'stranded' && origin === 'client')
+      return Promise.resolve(failedProduce('NOT_ENOUGH_REPLICAS', STRANDED))
     const { leaderEpoch } = this.#image
     const sizeBytes = records.length
     const appending = this.log.append(records, {
@@ -299,13 +323,20 @@ export class Partition {
           group?.leave()
           if (result.errorName !== 'NONE') return resolve(result)
           // The next leader must have every record that is acknowledged during a handover.
-          if (acks === -1 || (acks === 1 && this.#inSync.isHandingOver))
-            return resolve(this.#whenReplicated(result, timeoutMs))
-          if (this.isLeader) this.#earlyAckEndOffset = Math.max(this.#earlyAckEndOffset, result.lastOffset + 1)
+          const isNormal = this.#mode === 'normal'
+          if (acks === -1 || (acks === 1 && !isNormal)) return resolve(this.#whenReplicated(result, timeoutMs))
+          if (this.isLeader && isNormal)
+            this.#earlyAckEndOffset = Math.max(this.#earlyAckEndOffset, result.lastOffset + 1)
           resolve(result)
         })
         .catch(reject)
     })
+  }
+
+  /** The broker's mode, except that a leader which may commit records alone is not stranded. */
+  get #mode(): LeaderMode {
+    const { mode = 'normal' } = this.#inSync
+    return mode === 'stranded' && this.#image.isr.length === 1 && this.#hasEnoughReplicas() ? 'normal' : mode
   }
 
   /** Appends a cluster link's batches, which already have their offsets and this leader's epoch. */
@@ -418,7 +449,16 @@ export class Partition {
     if (this.log.damagedOffset >= 0) this.#resign(1)
     this.#advanceHighWatermark(leading)
     this.#settleDeletions(leading)
-    this.#propose(leading.proposeToShrink(this.log.logEndOffset))
+    // A stranded leader is itself the cause of the lag. It drops its followers only if that lets writes continue.
+    const remainingMin = this.#mode === 'stranded' ? Math.min(this.minInsyncReplicas, this.#image.replicas.length) : 1
+    this.#propose(leading.proposeToShrink(this.log.logEndOffset, remainingMin))
+  }
+
+  /** Whether a follower has been behind this leader for the given time, without a throttle or reassignment as the reason. */
+  isFollowerLagging(brokerId: number, lagMs: number): boolean {
+    const leading = this.#leading
+    if (!leading?.hasFollower(brokerId) || this.#image.addingReplicas.includes(brokerId)) return false
+    return !this.isThrottledFor(brokerId) && leading.isLagging(brokerId, this.log.logEndOffset, lagMs)
   }
 
   /** Called when the controller did not apply a proposed ISR change. */
@@ -538,6 +578,7 @@ export class Partition {
     if (name !== 'leader') {
       if (this.isLeader) this.#handedOver = this.failedWrites
       this.#earlyAckEndOffset = 0
+      this.#setAsideEndOffset = 0
       if (name !== this.#role.name) this.#role = name === 'follower' ? { name, isCopyCaughtUp: false } : { name }
       return
     }
@@ -647,7 +688,16 @@ export class Partition {
 
   /** Whether another leader could lack records that this one accepted with acks=0 or acks=1. */
   get hasUnreplicatedAcks(): boolean {
-    return this.#earlyAckEndOffset > this.log.highWatermark
+    return this.#earlyAckEndOffset > Math.max(this.log.highWatermark, this.#setAsideEndOffset)
+  }
+
+  /** Copies those records into a file for export, after which they no longer count. Rejects with a `StorageError`. */
+  async setAsideUnreplicatedAcks(): Promise<void> {
+    if (!this.hasUnreplicatedAcks) return
+    const leading = this.#leading
+    const endOffset = this.#earlyAckEndOffset
+    await this.log.setAside(Math.max(this.log.highWatermark, this.#setAsideEndOffset), endOffset)
+    if (this.#leading === leading) this.#setAsideEndOffset = endOffset
   }
 
   noteFailedWrite(message: string): void {

@@ -15,6 +15,8 @@ export type Reader =
       readonly rack?: string
       /** Whether a follower may serve this consumer. */
       readonly mayUseFollower?: boolean
+      /** Whether it is a tool that compares replicas, and so also reads those that are out of sync. */
+      readonly isDebugging?: boolean
     }
   /** `brokerEpoch` is the epoch of the follower's broker, or -1 if the request has none. */
   | { readonly kind: 'follower'; readonly brokerId: number; readonly brokerEpoch: number }

@@ -10,6 +10,7 @@ import {
 } from '@ottla/metadata'
 import { type Clock, type Logger, rateLimited, type Timer } from '@ottla/platform'
 import { asExtension, type ErrorName, extensionIn, KafkaError, type UnknownTag, type Uuid } from '@ottla/protocol'
+import { fenceCondition } from '@ottla/protocol/internal'
 import {
   type BrokerHeartbeatResponse,
   brokerHeartbeatRequest,
@@ -66,8 +67,11 @@ export interface BrokerLifecycle {
    * it unfenced, with the resulting leaders.
    */
   unfence(): Promise<void>
-  /** Asks the controller to fence or unfence the running broker, with this and every later heartbeat. */
-  setFenced(isFenced: boolean): void
+  /**
+   * Asks the controller to fence or unfence the running broker, with this and every later heartbeat. Ottla's controller
+   * does not fence it while one of `liveBrokerIds` is fenced.
+   */
+  setFenced(isFenced: boolean, liveBrokerIds?: readonly number[]): void
   /**
    * Sends a heartbeat immediately because a log directory failed or the cordoned directories changed. For a failed
    * directory, also starts the `directoryFailureTimeoutMs` timer.
@@ -188,6 +192,7 @@ class Heartbeats implements BrokerLifecycle {
   #isRegistrationStale = false
   #isRegistering = false
   #isFenced = true
+  #fenceCondition: UnknownTag[] | undefined
   #isStopped = false
 
   constructor(options: BrokerLifecycleOptions, brokerEpoch: number) {
@@ -234,7 +239,8 @@ class Heartbeats implements BrokerLifecycle {
     logger.info({ brokerId, brokerEpoch: this.brokerEpoch }, 'unfenced')
   }
 
-  setFenced(isFenced: boolean): void {
+  setFenced(isFenced: boolean, liveBrokerIds?: readonly number[]): void {
+    this.#fenceCondition = liveBrokerIds && asExtension(fenceCondition, { liveBrokerIds: [...liveBrokerIds] })
     this.#isFenced = isFenced
     if (!this.#isStopped) this.beat().catch((error: unknown) => this.#warn(error))
   }
@@ -353,7 +359,7 @@ class Heartbeats implements BrokerLifecycle {
     const { offlineDirectoryIds, cordonedDirectoryIds, findLog } = this.#options
     // Even an empty report is sent. It tells the controller that this broker's reports are worth waiting for.
     const logEnds = findLog && asExtension(logEndReport, buildLogEndReport(metadata.image, brokerId, findLog))
-    const tags = [...(unknownTags ?? []), ...(logEnds ?? [])]
+    const tags = [...(unknownTags ?? []), ...(logEnds ?? []), ...(this.#fenceCondition ?? [])]
     const knowsCordons = hasCordonedDirectories(metadata.image.features)
     return controller.brokerHeartbeat(
       brokerHeartbeatRequest.create({

@@ -16,7 +16,8 @@ import {
   registeredFeatures,
 } from '@ottla/metadata'
 import { pushAll } from '@ottla/platform'
-import { errorCodes, KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
+import { errorCodes, extensionIn, KafkaError, type Uuid, ZERO_UUID } from '@ottla/protocol'
+import { fenceCondition } from '@ottla/protocol/internal'
 import {
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,
@@ -202,10 +203,16 @@ function nextStatus(
     if (request.wantShutDown) return 'stop'
     return !request.wantFence && request.currentMetadataOffset >= broker.epoch ? 'unfenced' : 'fenced'
   }
-  if (request.wantFence) return request.wantShutDown ? 'stop' : 'fenced'
+  if (request.wantFence && mayFence(state.image, request)) return request.wantShutDown ? 'stop' : 'fenced'
   if (!broker.inControlledShutdown) return request.wantShutDown ? 'controlled-shutdown' : 'unfenced'
   const isKnownToAll = rules.lowestActiveOffset >= (rules.controlledShutdownOffset ?? 0)
   return isKnownToAll && !leadsAny(state.image, broker.id) ? 'stop' : 'controlled-shutdown'
+}
+
+/** Of two brokers that step aside at the same time, each relies on the other, so only the first one may go. */
+function mayFence({ brokers }: MetadataImage, request: BrokerHeartbeatRequest): boolean {
+  const { liveBrokerIds = [] } = extensionIn(fenceCondition, request) ?? {}
+  return liveBrokerIds.every((id) => brokers.get(id)?.isFenced === false)
 }
 
 function leadsAny(image: MetadataImage, brokerId: number): boolean {

@@ -52,6 +52,8 @@ export class SimulatedNetwork {
   readonly #held = new Set<Pipe>()
   /** The routes on which no connection can be opened, as `from>to:port`. */
   readonly #blocked = new Set<string>()
+  /** The largest write that gets through, by `from>to:port`. The port is the listener's, at either end. */
+  readonly #sizeLimits = new Map<string, number>()
   #quality: LinkQuality
 
   constructor(scheduler: Scheduler, random: SeededRandom, options: SimulatedNetworkOptions = {}) {
@@ -94,6 +96,14 @@ export class SimulatedNetwork {
     }
   }
 
+  /**
+   * Drops the writes from `from` to `to` that are larger than `bytesMax`, like a path with a wrong MTU, on the connections
+   * to a port of either host. The later writes of such a connection wait behind them.
+   */
+  dropLarge(from: string, to: string, port: number, bytesMax: number): void {
+    this.#sizeLimits.set(`${from}>${to}:${port}`, bytesMax)
+  }
+
   /** Cuts all links between the groups. Nodes that are in no group are not affected. */
   partition(groups: readonly (readonly string[])[]): void {
     for (const group of groups) {
@@ -114,9 +124,10 @@ export class SimulatedNetwork {
     this.#recheck()
   }
 
-  /** Restores all cut links and blocked ports. */
+  /** Restores all cut links and blocked ports, and lets large writes through. */
   heal(): void {
     this.#blocked.clear()
+    this.#sizeLimits.clear()
     for (const link of this.#links.values()) link.isCut = false
     this.#recheck()
   }
@@ -275,8 +286,8 @@ export class SimulatedNetwork {
       incarnation: listener.incarnation,
       onGone: (socket) => to.sockets.delete(socket),
     })
-    const there = this.#pipe(client, server, { from, to, forward, back })
-    const andBack = this.#pipe(server, client, { from: to, to: from, forward: back, back: forward })
+    const there = this.#pipe(client, server, { from, to, forward, back }, remote.port)
+    const andBack = this.#pipe(server, client, { from: to, to: from, forward: back, back: forward }, remote.port)
     client.connectTo(there, andBack)
     server.connectTo(andBack, there)
     this.#peers.set(client, server)
@@ -303,7 +314,9 @@ export class SimulatedNetwork {
     sender: SimulatedSocket,
     receiver: SimulatedSocket,
     { from, to, forward, back }: { from: Host; to: Host; forward: Link; back: Link },
+    port: number,
   ): Pipe {
+    const route = `${from.name}>${to.name}:${port}`
     const parts = { scheduler: this.#scheduler, random: this.#random, forward, back }
     const pipe = new Pipe(`${from.name}>${to.name}`, parts, this.#pipeOptions, {
       onSegment: (segment) => receiver.onSegment(segment),
@@ -316,6 +329,7 @@ export class SimulatedNetwork {
       },
       isReceiverUp: () => to.isUp,
       isSenderUp: () => from.isUp,
+      isDropped: (writeBytes) => writeBytes > (this.#sizeLimits.get(route) ?? writeBytes),
       onHeld: () => this.#held.add(pipe),
     })
     return pipe

@@ -23,6 +23,8 @@ export interface PipeEvents {
   /** Whether the receiving host is up. Segments to a host that is down are retransmitted. */
   isReceiverUp(): boolean
   isSenderUp(): boolean
+  /** Whether the path drops the segments of a write of this size. */
+  isDropped?(writeBytes: number): boolean
   /**
    * Called when delivery is blocked by a cut link or a host that is down. Call `recheck` when the link or host changes
    * state.
@@ -41,6 +43,7 @@ interface QueuedWrite {
   chunks: readonly Uint8Array[]
   chunkIndex: number
   chunkPosition: number
+  sizeBytes: number
   leftBytes: number
   onFlushed: (() => void) | undefined
 }
@@ -65,7 +68,7 @@ export class Pipe {
   /** The number of bytes that were sent and that the receiving process has not yet acknowledged as read. */
   #windowBytesUsed = 0
   /** The in-flight segments, with non-decreasing arrival times. */
-  #inFlight: { segment: Segment; arrivalMs: number }[] = []
+  #inFlight: { segment: Segment; arrivalMs: number; writeBytes: number }[] = []
   #lastArrivalMs = 0
   #isArrivalDue = false
   /** Bytes that the receiver has read but not acknowledged, because the reverse link is cut. */
@@ -108,7 +111,7 @@ export class Pipe {
   write(chunks: readonly Uint8Array[], onFlushed: (() => void) | undefined): void {
     let sizeBytes = 0
     for (const chunk of chunks) sizeBytes += chunk.length
-    this.#writes.push({ chunks, chunkIndex: 0, chunkPosition: 0, leftBytes: sizeBytes, onFlushed })
+    this.#writes.push({ chunks, chunkIndex: 0, chunkPosition: 0, sizeBytes, leftBytes: sizeBytes, onFlushed })
     this.#pendingBytes += sizeBytes
     this.#pump()
   }
@@ -199,19 +202,21 @@ export class Pipe {
   #sendData(bytesMax: number): void {
     const bytes = allocate(Math.min(bytesMax, this.#pendingBytes))
     let filled = 0
+    let writeBytes = 0
     for (const write of this.#writes) {
+      writeBytes = Math.max(writeBytes, write.sizeBytes)
       filled += copyInto(bytes, filled, write)
       if (filled === bytes.length) break
     }
     this.#pendingBytes -= filled
     this.#windowBytesUsed += filled
-    this.#send({ kind: 'data', bytes })
+    this.#send({ kind: 'data', bytes }, writeBytes)
   }
 
-  #send(segment: Segment): void {
+  #send(segment: Segment, writeBytes = 0): void {
     const sizeBytes = segment.kind === 'data' ? segment.bytes.length : 0
     this.#lastArrivalMs = Math.max(this.#lastArrivalMs, this.#forward.arrivalMs(this.#scheduler.nowMs, sizeBytes))
-    this.#inFlight.push({ segment, arrivalMs: this.#lastArrivalMs })
+    this.#inFlight.push({ segment, arrivalMs: this.#lastArrivalMs, writeBytes })
     this.#planArrival()
   }
 
@@ -225,7 +230,7 @@ export class Pipe {
   #arrive(): void {
     this.#isArrivalDue = false
     if (this.#inFlight.length === 0) return
-    if (!this.#isForwardUp) {
+    if (!this.#isForwardUp || this.#events.isDropped?.(this.#inFlight[0]!.writeBytes)) {
       this.#hold()
       return
     }
@@ -251,7 +256,7 @@ export class Pipe {
     for (;;) {
       const next = this.#inFlight[0]
       if (next === undefined || next.segment.kind !== 'data' || next.arrivalMs > this.#scheduler.nowMs) break
-      if (sizeBytes + next.segment.bytes.length > SEGMENT_BYTES_MAX) break
+      if (sizeBytes + next.segment.bytes.length > SEGMENT_BYTES_MAX || this.#events.isDropped?.(next.writeBytes)) break
       parts.push(next.segment.bytes)
       sizeBytes += next.segment.bytes.length
       this.#inFlight.shift()

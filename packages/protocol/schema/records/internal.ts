@@ -16,3 +16,25 @@ export const brokerFaultReport = record({
   ...extension,
   fields: [field('message', 'string', '0+')],
 })
+
+export const paddingQuery = record({
+  name: 'PaddingQuery',
+  about: "Ottla only, in a broker's Fetch request without partitions: asks for a response with `Padding`.",
+  ...extension,
+  fields: [],
+})
+
+export const padding = record({
+  name: 'Padding',
+  about: 'Ottla only, in a Fetch request or response without partitions: tests whether large messages get through.',
+  ...extension,
+  fields: [field('bytes', 'bytes', '0+')],
+})
+
+export const fenceCondition = record({
+  name: 'FenceCondition',
+  about:
+    'Ottla only, in a BrokerHeartbeat request: `wantFence` fences the broker only if none of these brokers is fenced.',
+  ...extension,
+  fields: [field('liveBrokerIds', '[]int32', '0+')],
+})

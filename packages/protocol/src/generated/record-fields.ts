@@ -294,6 +294,14 @@ const brokerFaultQueryFields: StructFields = [
 const brokerFaultReportFields: StructFields = [
   { name: 'message', from: 0, to: 0 },
 ]
+const fenceConditionFields: StructFields = [
+  { name: 'liveBrokerIds', from: 0, to: 0 },
+]
+const paddingFields: StructFields = [
+  { name: 'bytes', from: 0, to: 0 },
+]
+const paddingQueryFields: StructFields = [
+]
 const linkChangeSourceSettingFields: StructFields = [
   { name: 'name', from: 0, to: 0 },
   { name: 'value', from: 0, to: 0 },
@@ -1112,6 +1120,9 @@ export const recordFields: Readonly<Record<string, StructFields>> = {
   ResponseHeader: responseHeaderFields,
   BrokerFaultQuery: brokerFaultQueryFields,
   BrokerFaultReport: brokerFaultReportFields,
+  FenceCondition: fenceConditionFields,
+  Padding: paddingFields,
+  PaddingQuery: paddingQueryFields,
   LinkChange: linkChangeFields,
   LinkChangeResult: linkChangeResultFields,
   LinkCommand: linkCommandFields,

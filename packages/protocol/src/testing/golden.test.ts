@@ -40,7 +40,7 @@ it('cover every version of every message of Kafka', () => {
     }
   }
   // Kafka has no samples of Ottla's own extensions.
-  expect(missing).toEqual([
+  const extensions = [
     'BalancerQuery 0',
     'BalancerReport 0',
     'DeliveryFailure 0',
@@ -72,7 +72,12 @@ it('cover every version of every message of Kafka', () => {
     'WriteFailureReport 0',
     'BrokerFaultQuery 0',
     'BrokerFaultReport 0',
-  ])
+    'FenceCondition 0',
+    'Padding 0',
+    'PaddingQuery 0',
+  ]
+  // The order of a module's exports depends on how it is loaded.
+  expect(missing.toSorted()).toEqual(extensions.toSorted())
 })
 
 describe('a line that is wrong', () => {

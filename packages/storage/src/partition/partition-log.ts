@@ -5,6 +5,7 @@ import { syncedEndOf } from '../recovery/recovery-plan.ts'
 import { TruncatedRecords } from '../recovery/truncated-records.ts'
 import { cutAt, type OpenLogOptions } from './local-log.ts'
 import { LogState } from './log-state.ts'
+import { copyAside } from './set-aside.ts'
 import { TieredLog } from './tiered-log.ts'
 import { DamagedSegmentError, restartAfterRemote, truncateTo } from './truncation.ts'
 
@@ -90,6 +91,18 @@ export class PartitionLog extends TieredLog {
       else logger.info(facts, 'records that may have been committed before a crash were set aside')
     }
     if (isCommitted || isWanted) await onTruncated?.(this.directory, isCommitted)
+  }
+
+  /**
+   * Sets a copy of the records between two offsets aside, for a leader that hands over without them. Rejects with a
+   * `StorageError` unless all of them are on the disk.
+   */
+  async setAside(fromOffset: number, toOffset: number): Promise<void> {
+    const { topic, partition, directory, environment } = this
+    const files = [await copyAside(environment, this, fromOffset, toOffset)]
+    const facts = { topic, partition, offset: fromOffset, endOffset: toOffset, directory, files }
+    environment.logger.warn(facts, 'unreplicated records were set aside; export them with ottla storage truncated')
+    await environment.onTruncated?.(directory, true)
   }
 
   /** Verifies the segment that contains an offset, in the background. */

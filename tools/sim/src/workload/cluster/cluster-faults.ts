@@ -12,7 +12,7 @@ import { ClusterClient } from './cluster-client.ts'
 import type { ClusterFault, ClusterLoss, ClusterTurn } from './cluster-plan.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 import { loseDisks, rotUnsynced } from './disk-losses.ts'
-import { Outage } from './outage.ts'
+import { isVoluntary, Outage } from './outage.ts'
 import { StoreFaults } from './store-faults.ts'
 
 /** Dynamic settings that the simulated operator changes during a run. */
@@ -64,9 +64,7 @@ export class ClusterFaults {
     const { world, plan, machines } = this.#stage
     if (outage === 'continued' || (outage ?? loss) === undefined) return
     await world.sleep(this.#drawMs(2_000))
-    // A broker notices these faults only through the partitions that it serves.
-    const leaderChance = outage === 'full logs' || outage === 'unreachable' ? 1 : 0.5
-    const id = outage === 'controller without power' ? this.#drawController() : await this.#drawBroker(leaderChance)
+    const id = await this.#drawVictim(outage)
     if (outage !== undefined) this.#beginOutage(outage === 'loss' ? loss! : outage, id)
     if (loss === undefined) return
     if (loss === 'failed directory') {
@@ -261,6 +259,14 @@ export class ClusterFaults {
         return
       }
     }
+  }
+
+  /** A half-broken broker notices its fault only if it has work that the fault stalls. */
+  async #drawVictim(outage: ClusterTurn['outage']): Promise<number> {
+    if (outage === 'controller without power') return this.#drawController()
+    if (outage !== 'cannot connect') return this.#drawBroker(isVoluntary(outage) ? 1 : 0.5)
+    const [first] = await this.#operator.partitions()
+    return this.#random.pick(first?.replicaNodes.filter((id) => id !== first.leaderId) ?? this.#stage.servingBrokerIds)
   }
 
   /** Picks a broker to fail, preferring a partition leader. */

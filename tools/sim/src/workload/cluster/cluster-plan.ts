@@ -34,7 +34,14 @@ export type OutageKind =
   'loss' | 'killed' | 'frozen' | 'isolated' | 'full disk' | 'controller without power' | HalfOutage
 
 /** The outages in which a broker keeps running, and must step aside by itself. */
-type HalfOutage = 'full logs' | 'unreachable' | 'cut off'
+type HalfOutage = 'full logs' | 'cut off' | LinkOutage
+
+/**
+ * The faults of the links between one broker and the others: it cannot be connected to, it cannot connect, or its large
+ * messages are lost, either those that it sends or all.
+ */
+export const LINK_OUTAGES = ['unreachable', 'cannot connect', 'large sends lost', 'large messages lost'] as const
+type LinkOutage = (typeof LINK_OUTAGES)[number]
 
 export interface ClusterTurn {
   /**
@@ -103,7 +110,7 @@ const FAULTS: readonly ClusterFault[] = [
 /** Faults that end a process without a clean shutdown. */
 const KILLING: readonly ClusterFault[] = ['kill', 'full disk']
 
-const RACKS = 3
+export const RACKS = 3
 
 /** Returns the rack of a broker or client, so that some clients fetch from a follower in their rack. */
 export function rackOf(id: number): string {
@@ -132,7 +139,8 @@ export function withHalfOutages(plan: ClusterPlan, random: SeededRandom): Cluste
   if (plan.replicationFactor < 3) return plan
   const kinds: HalfOutage[] = ['full logs']
   if (plan.release === 'newest' || Number(plan.settings['replica.lag.time.max.ms']) >= HANDOVER_LAG_MS_MIN)
-    kinds.push('unreachable')
+    kinds.push(...LINK_OUTAGES)
+  else kinds.push('cannot connect')
   if (plan.controllerIds.length >= 3 || !plan.brokerIds.includes(plan.controllerIds[0]!)) kinds.push('cut off')
   const turns = plan.turns.map((turn) =>
     (turn.outage ?? turn.loss) === undefined && random.chance(0.5) ? { ...turn, outage: random.pick(kinds) } : turn,

@@ -7,6 +7,7 @@ import type { ClusterFaults } from './cluster-faults.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 import { ClusterSteps, PEACE_MS } from './cluster-steps.ts'
 import { COMPACTED_TOPIC, workOf } from './cluster-works.ts'
+import { CommittedReads, READS_TOPIC } from './committed-reads.ts'
 import {
   checkHealthyCluster,
   checkHealthyTransactions,
@@ -14,6 +15,7 @@ import {
   TRANSACTIONS_TOPIC,
 } from './health-check.ts'
 import { watchInSyncReplicas } from './isr-watch.ts'
+import { isVoluntary } from './outage.ts'
 import { OutageCheck } from './outage-check.ts'
 import { BROKER_OBJECT } from './store-faults.ts'
 
@@ -27,6 +29,8 @@ const REMOTE_LOG_METADATA = '__remote_log_metadata'
 const CLEANUP_MS = 180_000
 /** The time within which clients must be served again after an outage starts. The broker session timeout is 3 s. */
 const FAILOVER_MS = 20_000
+/** The time within which a transaction must commit, and reach the consumers of all racks, after an outage starts. */
+const COMMITTED_READS_MS = 30_000
 /**
  * The time for applications to finish, including session timeouts of killed members and timeouts of open transactions.
  */
@@ -62,6 +66,7 @@ export class ClusterStory {
     )
     for (const topic of work?.topics ?? []) await this.#steps.createTopic(topic)
     if (checksTransactions(this.#stage)) await this.#steps.createTopic({ name: TRANSACTIONS_TOPIC })
+    if (plan.turns.some(({ outage }) => isVoluntary(outage))) await this.#steps.createTopic({ name: READS_TOPIC })
     for (const index of this.#stage.partitionIndexes.slice(plan.partitionCount)) await this.#write(index)
     this.#steps.slowDownLinks()
     if (plan.healthCheck === 'before faults') {
@@ -128,9 +133,12 @@ export class ClusterStory {
         check = new OutageCheck(stage)
         await check.connect(PEACE_MS)
       }
+      const reads = isVoluntary(turn.outage) ? new CommittedReads(stage) : undefined
+      await reads?.check(PEACE_MS)
       await stage.within(PEACE_MS, () => `${stage.machines.down} starts`, this.#faults.begin(turn))
       const { outage } = stage
-      if (beginsOutage) await check!.run(outage!, FAILOVER_MS)
+      if (beginsOutage) await Promise.all([check!.run(outage!, FAILOVER_MS), reads?.check(COMMITTED_READS_MS)])
+      reads?.stop()
       await this.#faults.play(turn)
       if (outage !== undefined) {
         await this.#steps.endFaults()

@@ -4,7 +4,7 @@ import { demand } from '../../checkers/violation.ts'
 import { ClusterClient } from './cluster-client.ts'
 import { type ClusterStage, TOPIC } from './cluster-stage.ts'
 import { clientOn } from './cluster-work.ts'
-import type { Outage } from './outage.ts'
+import { type Outage, PACKET_BYTES } from './outage.ts'
 
 type Topics = Awaited<ReturnType<ClusterClient['topicsOn']>>
 
@@ -48,6 +48,8 @@ export class OutageCheck {
         return problem && `in the outage of node ${outage.nodeId} (${outage.kind}), ${problem}`
       })
     if (outage.kind === 'full disk') await until(() => this.#changeMetadata())
+    // A link that loses only large messages is no fault until there is one. Whether this write succeeds does not matter.
+    if (outage.dropsLargeMessages) await this.#write(0, 2 * PACKET_BYTES)
     let topics: Topics = []
     await until(async () => {
       topics = await this.#newestTopics()
@@ -114,11 +116,13 @@ export class OutageCheck {
     return undefined
   }
 
-  async #write(partition: number): Promise<string | undefined> {
+  async #write(partition: number, sizeBytes = 0): Promise<string | undefined> {
     const value = `application/${this.#writtenCount}`
     this.#writtenCount += 1
     try {
-      const [written] = await this.#application.produce(TOPIC, [{ value, partition }], { timeoutMs: WRITE_MS })
+      const [written] = await this.#application.produce(TOPIC, [{ value: value.padEnd(sizeBytes, '.'), partition }], {
+        timeoutMs: WRITE_MS,
+      })
       this.#stage.history.acknowledged(partition, written!.offset, value)
       return undefined
     } catch (error) {

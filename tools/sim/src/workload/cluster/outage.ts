@@ -1,9 +1,14 @@
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
 import { FIRST_DIRECTORY, SECOND_DIRECTORY } from '../../checkers/log/log-directories.ts'
-import type { ClusterLoss, ClusterPlan, OutageKind } from './cluster-plan.ts'
+import { type ClusterLoss, type ClusterPlan, LINK_OUTAGES, type OutageKind } from './cluster-plan.ts'
 
 const BROKER_PORT = 9092
 const CONTROLLER_PORT = 9093
+export const PACKET_BYTES = 1_400
+
+export function isVoluntary(kind: string | undefined): boolean {
+  return kind === 'full logs' || LINK_OUTAGES.some((each) => each === kind)
+}
 
 /** A fault of one node that persists while other faults come and go. */
 export class Outage {
@@ -20,7 +25,11 @@ export class Outage {
 
   /** Whether the broker keeps running and has current metadata, so that it returns if the others need it. */
   get isVoluntary(): boolean {
-    return this.kind === 'full logs' || this.kind === 'unreachable'
+    return isVoluntary(this.kind)
+  }
+
+  get dropsLargeMessages(): boolean {
+    return this.kind === 'large sends lost' || this.kind === 'large messages lost'
   }
 
   /**
@@ -46,7 +55,12 @@ export class Outage {
   apply({ network }: World, plan: ClusterPlan, nameOf: (id: number) => string): void {
     const { name, disk } = this.#node
     const others = (ids: readonly number[]) => ids.filter((id) => id !== this.nodeId).map(nameOf)
-    if (this.kind === 'unreachable') for (const from of others(plan.brokerIds)) network.block(from, name, BROKER_PORT)
+    for (const other of others(plan.brokerIds)) {
+      if (this.kind === 'unreachable') network.block(other, name, BROKER_PORT)
+      if (this.kind === 'cannot connect') network.block(name, other, BROKER_PORT)
+      if (this.dropsLargeMessages) network.dropLarge(name, other, BROKER_PORT, PACKET_BYTES)
+      if (this.kind === 'large messages lost') network.dropLarge(other, name, BROKER_PORT, PACKET_BYTES)
+    }
     if (this.kind === 'cut off') {
       for (const controller of others(plan.controllerIds)) {
         network.block(name, controller, CONTROLLER_PORT)
