@@ -1,4 +1,5 @@
 export { isTransientFailure, TransientError } from '@ottla/platform'
+export { BadRecordError } from '@ottla/platform/internal/failure-details'
 export { KafkaError } from '@ottla/protocol'
 export type {
   AccessToken,

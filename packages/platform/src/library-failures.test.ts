@@ -45,6 +45,47 @@ it.each([
   ['HTTP 429 of got', 'outage', named('HTTPError', { response: { statusCode: 429, headers: {} } })],
   ['a response of fetch', 'outage', named('Error', { response: new Response(null, { status: 502 }) })],
   ["a framework's exception", 'permanent', named('UnauthorizedException', { response: { statusCode: 401 } })],
+  [
+    'a lost connection behind a statement of Knex',
+    'outage',
+    new Error('insert into "t" - Connection terminated unexpectedly'),
+  ],
+  [
+    'such words in the data under Knex',
+    'permanent',
+    named('error', { severity: 'ERROR', code: 'P0001', message: 'bad - timeout expired' }),
+  ],
+  ['a read-only MySQL under Prisma', 'outage', rawQuery({ kind: 'mysql', code: 1290, state: 'HY000' })],
+  ['a closed socket of MariaDB under Prisma', 'outage', rawQuery({ kind: 'mysql', code: 45009, state: '08S01' })],
+  ['an empty pool of MariaDB under Prisma', 'outage', rawQuery({ kind: 'mysql', code: 45028, state: 'HY000' })],
+  ['a check of MySQL under Prisma', 'permanent', rawQuery({ kind: 'mysql', code: 3819, state: 'HY000' })],
+  ['a missing Unix socket', 'outage', named('Error', { code: 'ENOENT', syscall: 'connect' })],
+  ['a missing file', 'permanent', named('Error', { code: 'ENOENT', syscall: 'open' })],
+  ['HTTP 503 of the AWS SDK', 'outage', named('SlowDown', { $metadata: { httpStatusCode: 503 } })],
+  ['throttling by AWS', 'outage', named('ThrottlingException', { $metadata: { httpStatusCode: 400 } })],
+  ['an invalid request to AWS', 'permanent', named('ValidationException', { $metadata: { httpStatusCode: 400 } })],
+  ['HTTP 429 of undici', 'outage', named('ResponseError', { code: 'UND_ERR_RESPONSE', statusCode: 429, headers: {} })],
+  ['a released query runner of TypeORM', 'outage', named('QueryRunnerAlreadyReleasedError')],
+  [
+    'an aborted MongoDB transaction',
+    'outage',
+    named('MongoServerError', { code: 251, errorLabels: ['TransientTransactionError'] }),
+  ],
+  [
+    'a Redis cluster that is down',
+    'outage',
+    new Error('Too many Cluster redirections. Last error: ReplyError: CLUSTERDOWN The cluster is down'),
+  ],
+  [
+    'a timed-out signal of axios',
+    'outage',
+    named('CanceledError', { code: 'ERR_CANCELED', config: { signal: { reason: named('TimeoutError') } } }),
+  ],
+  [
+    'a cut body under axios',
+    'outage',
+    Object.assign(axios(200), { code: 'ERR_BAD_RESPONSE', message: 'stream has been aborted' }),
+  ],
   ['an overruled response', 'permanent', Object.assign(axios(503), { isTransient: false })],
 ])('classifies %s as %s, also as a cause', (_title, expected, error) => {
   expect(classifyFailure(error)).toBe(expected)

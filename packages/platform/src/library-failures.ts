@@ -10,6 +10,11 @@ const outageNames: ReadonlySet<unknown> = new Set([
   ...['MongoPoolClearedError', 'PoolClearedOnNetworkError', 'MongoWaitQueueTimeoutError', 'MongoOperationTimeoutError'],
   ...['MongoNotConnectedError', 'MongoTopologyClosedError', 'MongoClientClosedError', 'MongoPoolClosedError'],
   ...['MaxRetriesPerRequestError', 'ClusterAllFailedError'],
+  // TypeORM releases a query runner when its connection is lost.
+  ...['QueryRunnerAlreadyReleasedError', 'QueryRunnerProviderAlreadyReleasedError'],
+  // Several services of AWS throttle with the status 400.
+  ...['Throttling', 'ThrottlingException', 'ThrottledException', 'RequestThrottled', 'RequestThrottledException'],
+  ...['ProvisionedThroughputExceededException', 'RequestLimitExceeded', 'TooManyRequestsException'],
 ])
 
 /** The codes of Postgres.js. */
@@ -19,6 +24,10 @@ const outageCodes: ReadonlySet<unknown> = new Set([
 
 /** These errors have neither a code nor a name. */
 const outageMessages: ReadonlySet<unknown> = new Set([
+  // pg and mysql2
+  ...['Connection terminated unexpectedly', 'Connection terminated due to connection timeout', 'timeout expired'],
+  ...['Client has encountered a connection error and is not queryable', 'timeout exceeded when trying to connect'],
+  ...['Query read timeout', "Can't add new command when connection is in closed state", "Can't write in closed state"],
   // ioredis
   ...['Command timed out', 'Connection is closed.', "Stream isn't writeable and enableOfflineQueue options is false"],
   // node-redis
@@ -31,16 +40,41 @@ const outageMessages: ReadonlySet<unknown> = new Set([
 /** Returns undefined for an error that does not show an outage by itself. The error that it wraps still may. */
 export function classifyLibraryError(error: ErrorFields): Found {
   const { name, code, message } = error
-  if (outageNames.has(name) || outageCodes.has(code) || outageMessages.has(message)) return 'outage'
+  if (outageNames.has(name) || outageCodes.has(code) || outageMessages.has(withoutStatement(message))) return 'outage'
+  // A server removes its Unix socket when it stops.
+  if (code === 'ENOENT' && error.syscall === 'connect') return 'outage'
+  if (code === 'ERR_BAD_RESPONSE' && message === 'stream has been aborted') return 'outage'
   if (typeof name !== 'string' || typeof message !== 'string') return undefined
   if (name.startsWith('PrismaClient')) return classifyPrisma(name, code ?? error.errorCode, message)
   if (name === 'DriverAdapterError') return prismaFailures.get(fieldsOf(error.cause).kind)
-  if (name.startsWith('Mongo')) return classifyMongo(code, message)
-  return classifyRedis(name === 'Error' ? error.constructor?.name : name, message) ?? classifyResponse(error.response)
+  if (name.startsWith('Mongo')) return classifyMongo(error, message)
+  return (
+    classifyRedis(name === 'Error' ? error.constructor?.name : name, message) ?? classifyResponse(findResponse(error))
+  )
 }
 
-/** Returns the driver's error inside one of Sequelize, Prisma, a MongoDB bulk write or a transaction of ioredis. */
-export function findWrappedError({ original, meta, errorResponse, previousErrors }: ErrorFields): unknown {
+/** Knex puts the statement in front of the driver's message. */
+export function withoutStatement(message: unknown): unknown {
+  return typeof message === 'string' ? message.slice(message.lastIndexOf(' - ') + 1).replace(/^- /, '') : message
+}
+
+/** Bounds the walk through an error's causes, which can form a cycle. */
+const CAUSES_MAX = 16
+
+/** Returns an error and the errors that it wraps, outermost first. */
+export function listCauses(error: unknown): ErrorFields[] {
+  const causes: ErrorFields[] = []
+  for (let at = error; causes.length < CAUSES_MAX && typeof at === 'object' && at !== null; ) {
+    const fields = at as ErrorFields
+    causes.push(fields)
+    at = fields.cause ?? findWrappedError(fields)
+  }
+  return causes
+}
+
+/** Returns the driver's error inside one of Sequelize, Prisma, a MongoDB bulk write, a transaction of ioredis or axios. */
+function findWrappedError({ original, meta, errorResponse, previousErrors, code, config }: ErrorFields): unknown {
+  if (code === 'ERR_CANCELED') return fieldsOf(fieldsOf(config).signal).reason
   return original ?? fieldsOf(meta).driverAdapterError ?? errorResponse ?? fieldsOf(previousErrors)[0]
 }
 
@@ -69,7 +103,8 @@ const mongoOutages: ReadonlySet<unknown> = new Set([
 ])
 const MONGO_AUTHENTICATION_FAILED = 18
 
-function classifyMongo(code: unknown, message: string): Found {
+function classifyMongo({ code, errorLabels }: ErrorFields, message: string): Found {
+  if (Array.isArray(errorLabels) && errorLabels.includes('TransientTransactionError')) return 'outage'
   if (code === MONGO_AUTHENTICATION_FAILED) return 'login'
   // Mongoose queues operations while it has no connection.
   return mongoOutages.has(code) || /^Operation `[^`]+` buffering timed out/.test(message) ? 'outage' : undefined
@@ -77,6 +112,7 @@ function classifyMongo(code: unknown, message: string): Found {
 
 /** The errors of node-redis differ only in their class, to whose name a bundler may add a number. */
 function classifyRedis(className: string, message: string): Found {
+  if (/^Too many Cluster redirections\. Last error: \w+: (CLUSTERDOWN|TRYAGAIN) /.test(message)) return 'outage'
   if (/^(Socket)?Timeout(Read)?Error\d*$/.test(className)) return 'outage'
   if (!/^(ReplyError|ErrorReply|SimpleError)\d*$/.test(className)) return undefined
   if (/^(NOAUTH|WRONGPASS) /.test(message)) return 'login'
@@ -89,12 +125,24 @@ const REDIS_OUTAGE =
 /** 500 and 403 are left out: one record can cause them at every attempt, and would stop its partition forever. */
 const outageStatuses: ReadonlySet<unknown> = new Set([408, 429, 502, 503, 504])
 
-function classifyResponse(response: unknown): Found {
-  const { headers, statusCode, status = statusCode } = fieldsOf(response)
+interface HttpResponse {
+  readonly status: unknown
+  readonly headers: unknown
+}
+
+/** Returns the HTTP response behind an error of axios, got, ky, undici or the AWS SDK. */
+export function findResponse(error: ErrorFields): HttpResponse | undefined {
+  const { httpStatusCode } = fieldsOf(error.$metadata)
+  if (httpStatusCode !== undefined) return { status: httpStatusCode, headers: fieldsOf(error.$response).headers }
+  const isOfUndici = typeof error.code === 'string' && error.code.startsWith('UND_ERR_')
+  const { headers, statusCode, status = statusCode } = isOfUndici ? error : fieldsOf(error.response)
   // The exceptions of web frameworks have a `response` too, but it is a body that no server has sent.
-  if (headers === undefined) return undefined
-  if (status === 401) return 'login'
-  return outageStatuses.has(status) ? 'outage' : undefined
+  return headers === undefined ? undefined : { status, headers }
+}
+
+function classifyResponse(response: HttpResponse | undefined): Found {
+  if (response?.status === 401) return 'login'
+  return outageStatuses.has(response?.status) ? 'outage' : undefined
 }
 
 function fieldsOf(value: unknown): ErrorFields {

@@ -1,4 +1,4 @@
-import { classifyLibraryError, type ErrorFields, findWrappedError } from './library-failures.ts'
+import { classifyLibraryError, type ErrorFields, listCauses } from './library-failures.ts'
 
 /**
  * A failure that says nothing about the record: a service that a serde needs, such as a schema registry, is unavailable.
@@ -10,10 +10,13 @@ import { classifyLibraryError, type ErrorFields, findWrappedError } from './libr
  */
 export class TransientError extends Error {
   readonly isTransient = true
+  /** The shortest wait before the next call of a handler, in milliseconds. */
+  declare readonly retryAfterMs?: number
 
-  constructor(message: string, options?: ErrorOptions) {
+  constructor(message: string, options?: ErrorOptions & { readonly retryAfterMs?: number | undefined }) {
     super(message, options)
     this.name = 'TransientError'
+    if (options?.retryAfterMs !== undefined) this.retryAfterMs = options.retryAfterMs
   }
 }
 
@@ -46,6 +49,10 @@ const mysqlOutages: ReadonlySet<unknown> = new Set([
   ...[1205, 1213, 1290, 1836],
   // A shutdown, offline mode, and a killed or idle query or connection.
   ...[1053, 3032, 1317, 1927, 4031],
+  // A statement that has reached the server's time limit.
+  ...[3024, 1969],
+  // The driver `mariadb` has lost its connection, or gets none from its pool.
+  ...[45004, 45009, 45012, 45013, 45019, 45026, 45027, 45028, 45035, 45037],
 ])
 
 /** Access denied, a blocked or unknown host, an expired password, and a locked account. */
@@ -55,21 +62,6 @@ const mysqlLogins: ReadonlySet<unknown> = new Set([1044, 1045, 1698, 1129, 1130,
 const driverCodes: ReadonlySet<unknown> = new Set([
   ...['PROTOCOL_CONNECTION_LOST', 'PROTOCOL_SEQUENCE_TIMEOUT', 'POOL_CONNLIMIT', 'POOL_ENQUEUELIMIT'],
 ])
-
-/** `pg` and `mysql2` report these lost connections and timeouts without a code. */
-const driverMessages: ReadonlySet<unknown> = new Set([
-  'Connection terminated unexpectedly',
-  'Connection terminated due to connection timeout',
-  'Client has encountered a connection error and is not queryable',
-  'timeout exceeded when trying to connect',
-  'timeout expired',
-  'Query read timeout',
-  "Can't add new command when connection is in closed state",
-  "Can't write in closed state",
-])
-
-/** Bounds the walk through an error's causes, which can form a cycle. */
-const CAUSES_MAX = 16
 
 /**
  * Classifies a failure by the first error in its chain of causes that is known. It knows Node's network errors, the errors of common
@@ -83,12 +75,9 @@ export function classifyFailure(
   error: unknown,
   classifyOther?: (error: object) => FailureClass | undefined,
 ): FailureClass {
-  let current = error
-  for (let depth = 0; depth < CAUSES_MAX && typeof current === 'object' && current !== null; depth += 1) {
-    const fields = current as ErrorFields
-    const found = classifyKnown(fields) ?? classifyOther?.(fields) ?? classifyLibraryError(fields)
+  for (const cause of listCauses(error)) {
+    const found = classifyKnown(cause) ?? classifyOther?.(cause) ?? classifyLibraryError(cause)
     if (found !== undefined) return found
-    current = fields.cause ?? findWrappedError(fields)
   }
   return 'permanent'
 }
@@ -99,14 +88,16 @@ export function isTransientFailure(error: unknown): boolean {
 }
 
 function classifyKnown(error: ErrorFields): FailureClass | undefined {
-  const { failureClass, isTransient, status, code, name, message } = error
+  const { failureClass, isTransient, status, code, name } = error
   if (failureClass === 'outage' || failureClass === 'login' || failureClass === 'permanent') return failureClass
   if (isTransient === false) return 'permanent'
   if (isTransient === true) return status === 401 || status === 403 ? 'login' : 'outage'
   // `AbortSignal.timeout` rejects with a TimeoutError.
   if (networkCodes.has(code) || name === 'TimeoutError') return 'outage'
-  if (driverCodes.has(code) || driverMessages.has(message)) return 'outage'
+  if (driverCodes.has(code)) return 'outage'
   if (typeof error.severity === 'string' && typeof code === 'string') return classifyPostgres(code, error)
+  // Prisma's adapter for MySQL and MariaDB renames the driver's fields.
+  if (error.kind === 'mysql') return classifyMysql(String(error.state), code)
   return typeof error.sqlState === 'string' ? classifyMysql(error.sqlState, error.errno) : undefined
 }
 
