@@ -1,6 +1,6 @@
-export { watchScheduledCommits } from './consumer/offsets/scheduled-commits.ts'
-export { RETRIED_TOPIC_HEADER } from './consumer/records/failed-records.ts'
+export { RETRIED_TOPIC_HEADER } from './consumer/records/dead-letters.ts'
 export { createRoundingCheck } from './serde/lost-digits.ts'
 export { withValidator } from './serde/validation/validated-serde.ts'
 export { listChangelogOwners, RESTORED_HEADER } from './service-state.ts'
 export { listStreamsOwners } from './streams-topics.ts'
+export { type WatchedRunner, watchClients } from './test-hooks.ts'

@@ -2,9 +2,11 @@ import type { Client, Topic } from '@ottla/client'
 import { MetricRegistry } from '@ottla/platform'
 import { NodeDisk, NodeNetwork, NodeRandom, NodeWorkers } from '@ottla/platform/node'
 import { untilAllBrokersSee } from './broker-views.ts'
+import { advanceHandlers } from './client-waits.ts'
 import { closeListeners } from './close-listeners.ts'
 import { createPlatform, createServicePlatform, type TestParts } from './create-platform.ts'
 import { readResources } from './declared-resources.ts'
+import { millisecondsOf } from './duration.ts'
 import { Faults } from './faults.ts'
 import { LogBook, type LogLine } from './machine/log-book.ts'
 import { NodeIncarnation } from './machine/node-incarnation.ts'
@@ -116,8 +118,14 @@ export class TestKafka implements AsyncDisposable {
     return this.#security.certificates(user)
   }
 
-  get clock(): TestClock {
-    return this.#clock
+  readonly clock: TestClock = {
+    now: () => this.#clock.now(),
+    advance: async (duration) => {
+      const durationMs = millisecondsOf(duration)
+      const retrying = this.#state === 'running' ? advanceHandlers(this.clusterId, durationMs) : undefined
+      if (retrying !== undefined) await retrying
+      await this.#clock.advance(durationMs)
+    },
   }
 
   /** The last 1,000 warnings and errors of the brokers. */

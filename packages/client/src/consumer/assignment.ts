@@ -3,6 +3,7 @@ import { KafkaError } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { ConfigOf } from '../config/parse-settings.ts'
 import { ClientError } from '../errors.ts'
+import { announceCommit } from '../test-hooks.ts'
 import { RunningCallbacks } from './callbacks/running-callbacks.ts'
 import type { consumerSettings } from './consumer-settings.ts'
 import { AssignedPartition } from './fetch/assigned-partition.ts'
@@ -12,7 +13,6 @@ import type { RecordSource, Taken } from './fetch/record-source.ts'
 import type { AssignmentOwner } from './group/membership.ts'
 import type { OffsetCommitter } from './offsets/offset-committer.ts'
 import type { PositionFinder } from './offsets/position-finder.ts'
-import { announceCommit } from './offsets/scheduled-commits.ts'
 import { partitionKey, type TopicPartition } from './offsets/topic-partition.ts'
 import { type PauseOptions, Pauses } from './pauses.ts'
 
@@ -370,7 +370,7 @@ export class Assignment implements AssignmentOwner {
       withdraw()
       this.#commits?.cancel()
       this.#commits = undefined
-      committer
+      return committer
         .commitHandled(this.isTransactional ? [] : this.partitions, this.#options.commitLimits)
         .catch((error: unknown) => {
           const level = cluster.isClosed || isCausedByRebalance(error) ? 'debug' : 'warn'
@@ -382,7 +382,7 @@ export class Assignment implements AssignmentOwner {
         .finally(() => this.#partitions.size > 0 && this.#commitLater())
     }
     const withdraw = announceCommit({ clusterId: cluster.metadata.clusterId, groupId, intervalMs, commitNow })
-    this.#commits = cluster.clock.setTimer(intervalMs, commitNow)
+    this.#commits = cluster.clock.setTimer(intervalMs, () => void commitNow())
   }
 }
 

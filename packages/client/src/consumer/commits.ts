@@ -58,7 +58,13 @@ export class Commits {
         throw rejectTransaction(`it has lost ${given.topic}-${given.partition} since it delivered the record`)
       }
       const { timestampMs, ...rest } = given
-      const offset = this.#resolveOffset(given, this.#parts.assignment.get(given), new WeakSet())
+      const assigned = this.#parts.assignment.get(given)
+      const offset = this.#resolveOffset(given, assigned, new WeakSet())
+      // A lower offset would commit this output without its input.
+      if (this.#reading.committedByKey === undefined && offset > this.#reading.findHeldOffset(assigned))
+        throw rejectTransaction(
+          `an earlier record of ${assigned} is held. Give run the option producer, or by: 'partition'`,
+        )
       return { ...rest, offset, fetchedTopicId: this.findTopicId(given, offset) }
     })
   }
@@ -133,7 +139,8 @@ export class Commits {
       const resolved = list.map((given) => {
         const { topic, partition, metadata = '' } = given
         const assigned = assignment.has(given) ? assignment.get(given) : undefined
-        const offset = this.#resolveOffset(given, assigned, this.#reading.committedByKey)
+        const wanted = this.#resolveOffset(given, assigned, this.#reading.committedByKey)
+        const offset = Math.min(wanted, this.#reading.findHeldOffset(assigned))
         return { topic, partition, offset, leaderEpoch: -1, metadata, fetchedTopicId: this.findTopicId(given, offset) }
       })
       this.confirmOffsets(resolved)

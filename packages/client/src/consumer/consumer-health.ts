@@ -1,27 +1,27 @@
 import { describeFailure } from '../describe-failure.ts'
 import { chooseWorst, createHealth, type Health } from '../health.ts'
+import { DeadLetterLimitError } from '../user-code/failure-policy.ts'
+import { SLOW_MS } from '../user-code/handler-watch.ts'
 import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { Lifecycle } from './lifecycle.ts'
 import type { ConsumerContext, Reading } from './reading.ts'
-import { DeadLetterLimitError } from './records/failure-policy.ts'
-
-/** A handler or a fetch that takes this long is reported as a wait. */
-const SLOW_MS = 20_000
 
 /** Derives a consumer's health from its current state, so that no report can outlast its cause. */
 export function checkHealth(context: ConsumerContext, reading: Reading, lifecycle: Lifecycle): Health {
+  return context.parts.watch.withDeadLetters(findWorst(context, reading, lifecycle))
+}
+
+function findWorst(context: ConsumerContext, reading: Reading, lifecycle: Lifecycle): Health {
   const { cluster, parts, waiter } = context
   const { failure } = reading
   if (waiter.isEnding) return createHealth('closed', 'the consumer was closed or its signal has aborted')
   if (failure !== undefined) return createHealth('failed', `reading has ended with ${describeFailure(failure.error)}`)
-  const found = [...parts.watch.obstacles.values()]
-  if (parts.watch.lastOutage !== undefined && reading.busySinceMs !== undefined) found.push(parts.watch.lastOutage)
+  const found = parts.watch.listObstacles(reading.busySinceMs)
   const nowMs = cluster.clock.monotonicMs()
   const busyMs = Math.round(nowMs - (reading.busySinceMs ?? nowMs))
   const busy = `the application has been busy with its current records for ${busyMs} ms`
   if (busyMs >= parts.config.maxPollIntervalMs)
     found.push(createHealth('hung-handler', `${busy}, which exceeds max.poll.interval.ms`))
-  else if (busyMs >= SLOW_MS) found.push(createHealth('slow-handler', busy))
   if (!lifecycle.isStarted) found.push(createHealth('starting', 'the consumer has not started reading'))
   const member = parts.group && parts.membership()
   if (member !== undefined && (member.committer === undefined || member.isJoining))

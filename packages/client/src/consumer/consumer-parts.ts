@@ -1,6 +1,8 @@
 import { endsWithin } from '@ottla/platform'
 import type { Cluster } from '../cluster.ts'
 import { ClientError } from '../errors.ts'
+import type { FailurePolicy } from '../user-code/failure-policy.ts'
+import { HandlerWatch } from '../user-code/handler-watch.ts'
 import { Assignment, type AssignmentOptions } from './assignment.ts'
 import type { Assignor } from './assignors/index.ts'
 import {
@@ -21,9 +23,7 @@ import { StandaloneConsumer } from './group/standalone-consumer.ts'
 import { OffsetCommitter } from './offsets/offset-committer.ts'
 import { type OffsetReset, parseOffsetReset } from './offsets/offset-reset.ts'
 import { PositionFinder } from './offsets/position-finder.ts'
-import type { SendRecord } from './records/failed-records.ts'
-import type { FailurePolicy } from './records/failure-policy.ts'
-import { HandlerWatch } from './records/handler-watch.ts'
+import type { SendRecord } from './records/dead-letters.ts'
 import { Subscription } from './subscription.ts'
 import { TopicDecoders } from './topic-decoders.ts'
 import { TopicLookup } from './topic-lookup.ts'
@@ -31,6 +31,7 @@ import { readSelection, type TopicSelection } from './topics.ts'
 
 interface ConsumerEvents {
   readonly onData: () => void
+  readonly onLeaving: () => void
   readonly onFailed: (error: unknown) => void
   readonly send: SendRecord | undefined
   readonly commitLimits: AssignmentOptions['commitLimits']
@@ -68,14 +69,14 @@ export class ConsumerParts {
   constructor(
     cluster: Cluster,
     options: ConsumerOptions<unknown, unknown>,
-    { onData, onFailed, send, commitLimits }: ConsumerEvents,
+    { onData, onLeaving, onFailed, send, commitLimits }: ConsumerEvents,
   ) {
     const config = parseConsumerOptions(options, cluster.logger)
     const name = String(++consumerCount)
     const { groupId } = config
     const group = groupId === undefined ? undefined : { link: coordinatorLink(cluster, groupId, name), groupId }
     const watch = new HandlerWatch(cluster, groupId)
-    const decoders = new TopicDecoders(options, { clock: cluster.clock, send, watch })
+    const decoders = new TopicDecoders(options, { send, watch })
     this.watch = watch
     this.config = config
     this.unmarkedMax = parseUnmarkedMax(options)
@@ -122,7 +123,7 @@ export class ConsumerParts {
       joinedBytesMax: config.maxPartitionFetchBytes,
       onRoom: () => fetcher.pump(),
       onTaken: () => {
-        watch.consecutive.undecodable = 0
+        watch.undecodableCount = 0
       },
       onUnavailable: (partition, error) => retryLater(cluster, partition, error),
     })
@@ -145,7 +146,7 @@ export class ConsumerParts {
       finder,
       committer,
       commitLimits,
-      onLeaving: onData,
+      onLeaving,
       unmarkedMax: this.unmarkedMax,
       isSubscribed: (topic) => this.#membership === undefined || this.#subscription!.mayInclude(topic),
     })

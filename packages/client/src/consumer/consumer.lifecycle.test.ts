@@ -3,7 +3,7 @@ import { errorCodes, KafkaError } from '@ottla/protocol'
 import { fetchApi, heartbeatApi, joinGroupApi, offsetCommitApi, offsetFetchApi } from '@ottla/protocol/messages'
 import { expect, it, vi } from 'vitest'
 import { play, t0, t1 } from '../testing/consumer-scene.ts'
-import { failureHeaders } from './records/failed-records.ts'
+import { failureHeaders } from './records/dead-letters.ts'
 
 const never = () => new Promise<void>(() => {})
 const byHand = { topics: undefined }

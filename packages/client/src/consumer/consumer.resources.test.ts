@@ -14,7 +14,7 @@ import { expect, it, vi } from 'vitest'
 import { ConnectionError } from '../connection/connection-error.ts'
 import { play, t0 } from '../testing/consumer-scene.ts'
 import { listOffsets } from './offsets/list-offsets.ts'
-import { failureHeaders } from './records/failed-records.ts'
+import { failureHeaders } from './records/dead-letters.ts'
 
 const rejection = (name) => ({ topics: [{ name: 't', partitions: [{ errorCode: errorCodes[name] }] }] })
 

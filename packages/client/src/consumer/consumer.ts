@@ -7,6 +7,7 @@ import { ClientError } from '../errors.ts'
 import type { Health } from '../health.ts'
 import type { Position } from '../position/position.ts'
 import type { OffsetToSend } from '../producer/transaction-requests.ts'
+import type { RetryTopic } from '../user-code/failure-policy.ts'
 import { CloseWait, type ConsumerCloseOptions } from './callbacks/close-wait.ts'
 import { Commits, type OffsetToCommit } from './commits.ts'
 import { checkHealth } from './consumer-health.ts'
@@ -26,8 +27,7 @@ import type { PauseOptions } from './pauses.ts'
 import { type BatchOf, type PollOptions, Reading } from './reading.ts'
 import { RecordWaiter } from './record-waiter.ts'
 import type { ConsumedRecord } from './records/consumed-record.ts'
-import type { SendRecord } from './records/failed-records.ts'
-import type { RetryTopic } from './records/failure-policy.ts'
+import type { SendRecord } from './records/dead-letters.ts'
 import { TopicIdStamp } from './records/topic-id-stamp.ts'
 import type { RunOptions, TransactionalRunOptions } from './run.ts'
 import type { RetriedRecord, TopicSelection } from './topics.ts'
@@ -83,6 +83,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
       send,
       commitLimits: () => this.#guesses.findBuffered(),
       onData: () => waiter.wake(),
+      onLeaving: () => waiter.interrupt(),
       onFailed: (error) => this.#lifecycle.fail(error),
     })
     const guesses = new StreamGuesses(parts, waiter, cluster.logger)
@@ -103,7 +104,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     })
     this.#marks = new Marks(cluster, parts, waiter)
     this.#commits = new Commits(context, this.#reading)
-    const stopMeasuring = cluster.metrics.addConsumer(measuredConsumer(parts, waiter, this.#lags))
+    const stopMeasuring = cluster.metrics.addConsumer(measuredConsumer(parts, waiter, this.#lags, () => this.health()))
     const stopWatching = () => {
       stopMeasuring()
       this.#lags.stop()
@@ -176,15 +177,15 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
   }
 
   /**
-   * Reports whether the consumer works, waits or is stuck, and why. It sends no request.
+   * Reports whether the consumer works, waits or has stopped, and why. It sends no request.
    *
    * @example
    * ```ts
    * import type { Consumer } from '@ottla/client'
    *
    * declare const consumer: Consumer
-   * const { status, message } = consumer.health()
-   * if (status !== 'working') console.warn(message)
+   * const { state, message } = consumer.health()
+   * if (state !== 'working') console.warn(message)
    * ```
    */
   health(): Health {
@@ -262,7 +263,7 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
     // The next stream must not undo the seek.
     if (this.#guesses.isStreamed) assigned.position.release()
     fetcher.pump()
-    this.#waiter.wake()
+    this.#waiter.interrupt()
   }
 
   /**

@@ -59,7 +59,9 @@ export function createRunReader<R, B>(
     takeBatch: () => (waiter.isEnding ? undefined : (source.takeBatch() as MaybeTaken<B>)),
     takeSlice: (sink) => source.takeSlice(sink),
     next: (take, deadlineMs) => (waitsForLogins ? nextAfterLogin(take, deadlineMs) : waiter.next(take, deadlineMs)),
-    waitUntil: (condition, timeoutMs) => waiter.waitUntil(condition, timeoutMs),
+    onInterrupted: (listener) => {
+      waiter.onInterrupted = listener
+    },
     turn: () => waiter.turn(),
     finish: (taken) => assignment.finish(taken),
     abandon: (taken) => assignment.abandon(taken),

@@ -1,6 +1,12 @@
 import { endsWithin, type Timer } from '@ottla/platform'
 import type { Cluster } from '../cluster.ts'
-import { type CloseWait, type ConsumerCloseOptions, SHORT_CLOSE_MS, STEP_CLOSE_MS } from './callbacks/close-wait.ts'
+import {
+  type CloseWait,
+  type ConsumerCloseOptions,
+  chooseCloseMs,
+  SHORT_CLOSE_MS,
+  STEP_CLOSE_MS,
+} from './callbacks/close-wait.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
 import type { StreamGuesses } from './deprecated-stream-guesses.ts'
 import type { TopicPartition } from './offsets/topic-partition.ts'
@@ -101,9 +107,8 @@ export class Lifecycle {
   }
 
   close(options: ConsumerCloseOptions): Promise<void> {
-    const { timeoutMs, waitMsMax = Number.POSITIVE_INFINITY } = options
     const isHandling = this.#reading.isActive
-    this.#closing ??= this.#close(Math.min(timeoutMs ?? (isHandling ? STEP_CLOSE_MS : SHORT_CLOSE_MS), waitMsMax))
+    this.#closing ??= this.#close(chooseCloseMs(options, isHandling ? STEP_CLOSE_MS : SHORT_CLOSE_MS))
     return this.#parts.assignment.callbacks.join(isHandling ? this.#closeWait.join(this.#closing) : this.#closing)
   }
 
@@ -150,6 +155,7 @@ export class Lifecycle {
     }
     this.#isClosed = true
     for (const partition of assignment.partitions) partition.advance('lost')
+    this.#waiter.interrupt()
     await membership?.leave('the consumer was closed')
     this.#onClosed.stopWatching()
     this.#reading.blocks.stop()
@@ -207,10 +213,10 @@ export class Lifecycle {
       'left the group: handling took longer than max.poll.interval.ms, so the records will be delivered again',
     )
     this.#hasTimedOut = true
-    assignment.stopAll()
     const departure = { isStartWanted: false }
     this.#departure = departure
     try {
+      assignment.stopAll()
       await membership.leave('the application exceeded max.poll.interval.ms', { isForGood: false })
       await assignment.loseAll()
     } finally {

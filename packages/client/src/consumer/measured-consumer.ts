@@ -1,10 +1,16 @@
+import type { Health } from '../health.ts'
 import type { MeasuredConsumer } from '../metrics/client-metrics.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
 import type { LagWatch } from './lag-watch.ts'
 import type { RecordWaiter } from './record-waiter.ts'
 
 /** Exposes a consumer's state to the metrics. Values are computed when they are read. */
-export function measuredConsumer(parts: ConsumerParts, waiter: RecordWaiter, lags: LagWatch): MeasuredConsumer {
+export function measuredConsumer(
+  parts: ConsumerParts,
+  waiter: RecordWaiter,
+  lags: LagWatch,
+  checkHealth: () => Health,
+): MeasuredConsumer {
   const { config, assignment, source, fetcher } = parts
   return {
     get labels() {
@@ -31,6 +37,7 @@ export function measuredConsumer(parts: ConsumerParts, waiter: RecordWaiter, lag
       const known = assignment.partitions.flatMap((partition) => lags.recentLag(partition) ?? [])
       return known.length === 0 ? undefined : known.reduce((one, other) => Math.max(one, other))
     },
+    readWork: () => parts.watch.readWork('consumer', checkHealth),
     readPartitions() {
       lags.start()
       return assignment.partitions.map((one) => ({

@@ -8,12 +8,13 @@ import type { CloseWait } from './callbacks/close-wait.ts'
 import type { ConsumerParts } from './consumer-parts.ts'
 import { createRunReader } from './create-run-reader.ts'
 import type { StreamGuesses } from './deprecated-stream-guesses.ts'
+import type { AssignedPartition } from './fetch/assigned-partition.ts'
 import type { MaybeTaken, Taken } from './fetch/record-source.ts'
 import type { ActiveHandlers } from './handlers/run-reader.ts'
 import type { RecordWaiter } from './record-waiter.ts'
 import type { ConsumedBatch } from './records/consumed-batch.ts'
 import type { ConsumedRecord } from './records/consumed-record.ts'
-import type { SendRecord } from './records/failed-records.ts'
+import type { SendRecord } from './records/dead-letters.ts'
 import { isPromise } from './records/record-decoder.ts'
 import { type AnyRunOptions, checkRunOptions, runHandlers } from './run.ts'
 import { type TracedReader, tracedHandlers, tracedIterator, tracedRecords } from './traced-reading.ts'
@@ -68,6 +69,8 @@ export class Reading {
   #active: ActiveHandlers | undefined
   /** During a concurrent `run` by key, the records that their handlers have passed to `commit`. */
   #committedByKey: WeakSet<Taken<unknown>> | undefined
+  /** Whether the handlers of `run` can get a record while an earlier one of its partition is held. */
+  #isPassing = false
   #reader: object | undefined
 
   constructor({ cluster, parts, waiter, closeWait, guesses }: ConsumerContext, hooks: ReadingHooks) {
@@ -88,7 +91,17 @@ export class Reading {
 
   /** The records or batches that the application is processing. */
   get current(): readonly Taken<unknown>[] {
-    return this.#active === undefined ? this.#delivered : this.#active.current()
+    return this.#active === undefined ? this.#delivered : [...this.#active.calls].flatMap(({ items }) => items)
+  }
+
+  /** Returns the first offset of a partition that `run` holds or has yet to call, if later records can pass it. */
+  findHeldOffset(partition: AssignedPartition | undefined): number {
+    if (this.#active === undefined || !this.#isPassing) return NEVER
+    const current = new Set(this.current)
+    return this.#active
+      .listItems()
+      .filter((taken) => taken.progress === partition?.position.progress && !current.has(taken))
+      .reduce((first, { offset }) => Math.min(first, offset), NEVER)
   }
 
   /** Since when the application has had its oldest current record, or undefined while it waits for more. */
@@ -185,22 +198,21 @@ export class Reading {
       const runReader = createRunReader<R, BatchOf<R>>(context, {
         start: () => this.#requestMore(),
         onHandlerEnded: () => {
-          if (this.#active?.count() === 0) this.#hooks.onHandlersDone()
+          if (this.#active?.calls.size === 0) this.#hooks.onHandlersDone()
         },
-        busy: (active) => {
+        busy: (active, isPassing) => {
           this.#active = active
+          this.#isPassing = isPassing
           this.#handlersSince = () => {
-            const oldestMs = [...active.startTimes()].reduce((one, other) => Math.min(one, other), NEVER)
-            const areAllWaiting = oldestMs === NEVER && active.count() > 0
-            if (options.busySince !== undefined && !areAllWaiting) return options.busySince()
-            return oldestMs === NEVER ? undefined : oldestMs
+            const oldestMs = active.findBusySinceMs()
+            const areAllWaiting = oldestMs === undefined && active.calls.size > 0
+            return options.busySince === undefined || areAllWaiting ? oldestMs : options.busySince()
           }
-          this.#closeWait.watchHandlers(active.count)
+          this.#closeWait.watchHandlers(() => active.calls.size)
         },
         check: (sinceMs, describe) => this.blocks.check(sinceMs, this.#cluster.clock.monotonicMs(), describe),
         send: this.#hooks.send,
       })
-      this.#cluster.metrics.onRunStarted()
       await runHandlers(
         traced === undefined ? options : tracedHandlers(options, traced),
         runReader,

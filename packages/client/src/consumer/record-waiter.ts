@@ -10,6 +10,8 @@ const KEEPS_PROCESS = { holdsProcess: true }
 
 /** Makes the application wait until records arrive, the consumer ends, or a failure occurs. */
 export class RecordWaiter {
+  /** Set while a `run` is active. */
+  onInterrupted: (() => void) | undefined
   readonly #clock: Clock
   readonly #waiting = new Set<() => void>()
   #turnedMs = 0
@@ -92,14 +94,20 @@ export class RecordWaiter {
     for (const resolve of waiting) resolve()
   }
 
+  /** Like `wake`, for an event that affects delivered records: a rebalance, a seek, a failure or the end. */
+  interrupt(): void {
+    this.onInterrupted?.()
+    this.wake()
+  }
+
   end(): void {
     this.#isEnding = true
-    this.wake()
+    this.interrupt()
   }
 
   fail(error: unknown): void {
     this.#failure ??= { error, isLasting: recoveryOf(error) === 'fatal' && !isRejectedLogin(error) }
-    this.wake()
+    this.interrupt()
   }
 
   /** Throws the pending failure. A fatal error is thrown on every call, and a rejected login or any other error only once. */

@@ -5,7 +5,7 @@ import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, it, vi } from 'vitest'
 import { json } from '../serde/text.ts'
 import { play, t0 } from '../testing/consumer-scene.ts'
-import { failureHeaders } from './records/failed-records.ts'
+import { failureHeaders } from './records/dead-letters.ts'
 import { headersAsStrings, valueAsString } from './records/record-strings.ts'
 
 const eachRecord = () => Promise.reject(new Error('no'))

@@ -4,7 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { string } from '../serde/index.ts'
 import { StubCluster } from '../testing/stub-cluster.ts'
 import { Consumer } from './consumer.ts'
-import { FailedRecords, failureHeaders, originalTopicOf } from './records/failed-records.ts'
+import { DeadLetters, failureHeaders, originalTopicOf } from './records/dead-letters.ts'
 
 let world: World
 let stub: StubCluster
@@ -114,7 +114,7 @@ describe('a record that fails', () => {
     const policy = { retryTopics: [{ topic: 'later', delayMs: 1_000 }], deadLetterTopic: 'dead' }
     const delayOf = (topic, afterMs) => {
       const headers = [{ key: failureHeaders.due, value: Buffer.from(String(clock.now() + afterMs)) }]
-      return new FailedRecords(policy, { clock }).delayOf({ topic, headers })
+      return new DeadLetters('dead', policy, { watch: { clock } }).delayOf({ topic, headers })
     }
     expect([delayOf('later', 900), delayOf('t', 900), delayOf('later', 1e12)]).toEqual([900, 0, 0])
   })

@@ -1,15 +1,16 @@
-import { bufferOf } from '@ottla/platform'
 import type { DefaultsName } from '@ottla/platform/internal/defaults'
 import { rejectUnknownOptions } from '../config/unknown-options.ts'
 import { ClientError } from '../errors.ts'
 import type { Producer, Transaction } from '../producer/producer.ts'
+import { type CallContext, checkTimeout } from '../user-code/call-context.ts'
+import { completePolicy, type FailurePolicy } from '../user-code/failure-policy.ts'
+import type { MaybeTaken } from './fetch/record-source.ts'
 import { BatchCollector, type BatchLimits, parseBatchLimits } from './handlers/batch-collector.ts'
-import { BatchRun, type RecordsHandler } from './handlers/batch-run.ts'
-import { ItemRun } from './handlers/item-run.ts'
+import { ItemFeed } from './handlers/feed.ts'
+import { type Handler, HandlerRun } from './handlers/handler-run.ts'
+import { type AnyRecord, fetchedBatches, recordSlices, singleRecords } from './handlers/item-kinds.ts'
 import type { RunReader } from './handlers/run-reader.ts'
-import type { ConsumedRecord } from './records/consumed-record.ts'
-import { FailedRecords } from './records/failed-records.ts'
-import { completePolicy, type FailurePolicy } from './records/failure-policy.ts'
+import { DeadLetters } from './records/dead-letters.ts'
 import { isPromise } from './records/record-decoder.ts'
 
 /** The handler and options of `consumer.run`. */
@@ -18,17 +19,25 @@ export interface RunOptions<R, B> {
    * The handler for batches, which span partitions and keep the order of each. If it fails, it is called again with the
    * same records or a part of them. Set exactly one of the three handlers.
    */
-  readonly eachRecords?: ((records: R[]) => unknown) | undefined
+  readonly eachRecords?: ((records: R[], context: CallContext) => unknown) | undefined
   /** The limits of those batches. */
   readonly batch?: BatchLimits | undefined
   /** The handler for single records. */
-  readonly eachRecord?: ((record: R) => unknown) | undefined
+  readonly eachRecord?: ((record: R, context: CallContext) => unknown) | undefined
   /** The handler for the records of one partition as they were fetched. Any error of it ends `run`. */
-  readonly eachBatch?: ((batch: B) => unknown) | undefined
+  readonly eachBatch?: ((batch: B, context: CallContext) => unknown) | undefined
   /** The maximum number of concurrent handler calls. Defaults to 1. */
   readonly concurrency?: number | undefined
-  /** The unit of ordering with `concurrency`: each `partition` (the default), or only records with the same `key`. */
+  /**
+   * The unit of ordering with `concurrency`: each `partition`, or only records with the same `key`. The default is the
+   * partition, except that other keys may pass a record that is held for `needsEvidence`.
+   */
   readonly by?: 'partition' | 'key' | undefined
+  /**
+   * How long one call may take, in milliseconds. Its signal then aborts, and the call counts as failed even if it goes on.
+   * There is no limit by default.
+   */
+  readonly timeoutMs?: number | undefined
   /**
    * Lets long-running handlers report progress. Returns the monotonic time since which a handler has made no progress,
    * or `undefined` if none is running; `max.poll.interval.ms` counts from that time. Defaults to the start of the
@@ -46,13 +55,13 @@ export interface RunOptions<R, B> {
 
 /** The options of a `run` that commits its output and its offsets together, in one transaction for each batch. */
 export interface TransactionalRunOptions<R>
-  extends Pick<RunOptions<R, never>, 'batch' | 'busySince' | 'isTraced' | 'onFailure'> {
+  extends Pick<RunOptions<R, never>, 'batch' | 'busySince' | 'isTraced' | 'onFailure' | 'timeoutMs'> {
   /** A producer with a `transactionalId` that nothing else uses. */
   readonly producer: Producer
   /** The handler for batches. Set either this or `eachRecord`. */
-  readonly eachRecords?: ((records: R[], transaction: Transaction) => unknown) | undefined
+  readonly eachRecords?: ((records: R[], transaction: Transaction, context: CallContext) => unknown) | undefined
   /** The handler for each record of a batch in turn. */
-  readonly eachRecord?: ((record: R, transaction: Transaction) => unknown) | undefined
+  readonly eachRecord?: ((record: R, transaction: Transaction, context: CallContext) => unknown) | undefined
 }
 
 export type AnyRunOptions<R, B> = RunOptions<R, B> & { readonly producer?: Producer | undefined }
@@ -68,6 +77,7 @@ const optionNames: readonly (keyof AnyRunOptions<unknown, unknown>)[] = [
   'eachRecords',
   'batch',
   'producer',
+  'timeoutMs',
 ]
 
 /**
@@ -78,25 +88,33 @@ export async function runHandlers<R, B>(
   reader: RunReader<R, B>,
   defaults: DefaultsName | undefined,
 ): Promise<void> {
-  const { eachRecord, eachRecords, eachBatch, producer, concurrency = 1, by } = options
-  if (eachBatch !== undefined)
-    return await new ItemRun(eachBatch, () => reader.takeBatch(), { concurrency, reader }).run()
+  const { eachRecord, eachRecords, eachBatch, producer, concurrency = 1, by, timeoutMs } = options
+  const given = (eachRecord ?? eachRecords ?? eachBatch) as Handler
+  // A released handler may have an optional parameter of its own after the record.
+  const takesContext = timeoutMs !== undefined || given.length > (producer === undefined ? 1 : 2)
+  const shared = { reader, concurrency, by, timeoutMs, producer, takesContext, handler: given }
+  if (eachBatch !== undefined) {
+    const feed = new ItemFeed(reader, () => reader.takeBatch(), undefined)
+    return await new HandlerRun<unknown>({ ...shared, feed, kind: fetchedBatches }).run()
+  }
   const limits = (eachRecords ?? producer) && parseBatchLimits(options.batch)
   const policy = completePolicy(options.onFailure, { defaults, hasBatches: limits !== undefined })
-  const failed = policy && new FailedRecords(policy, reader)
-  if (policy?.deadLetterTopic !== undefined) reader.addRetryTopics(failed!.retryTopics)
+  const deadLetters =
+    policy?.deadLetterTopic === undefined ? undefined : new DeadLetters(policy.deadLetterTopic, policy, reader)
+  if (deadLetters !== undefined) reader.addRetryTopics(deadLetters.retryTopics)
   if (policy !== undefined) reader.usePolicy(policy)
-  if (limits !== undefined) {
-    const handler = (eachRecords ?? handleInTurn(eachRecord!)) as RecordsHandler
-    const collector = new BatchCollector(reader, limits, failed!)
-    return await new BatchRun(handler, { reader, collector, failed: failed!, concurrency, producer }).run()
+  if (limits === undefined) {
+    const feed = new ItemFeed(reader, () => reader.takeRecord() as MaybeTaken<AnyRecord>, deadLetters)
+    return await new HandlerRun({ ...shared, policy, deadLetters, feed, kind: singleRecords }).run()
   }
-  const orderingKeyOf = by === 'key' && concurrency > 1 ? orderingKeyOfRecord : undefined
-  await new ItemRun(eachRecord!, () => reader.takeRecord(), { concurrency, orderingKeyOf, failed, reader }).run()
+  const feed = new BatchCollector(reader, limits, deadLetters)
+  const handler = eachRecords === undefined ? handleInTurn(given) : given
+  await new HandlerRun({ ...shared, handler, policy, deadLetters, feed, kind: recordSlices }).run()
 }
 
 export function checkRunOptions<R, B>(options: AnyRunOptions<R, B>): void {
   rejectUnknownOptions('run', options, optionNames)
+  checkTimeout(options.timeoutMs)
   const problem = describeProblem(options)
   if (problem !== undefined) throw new ClientError('invalid-argument', problem)
 }
@@ -122,21 +140,11 @@ function describeProblem<R, B>(options: AnyRunOptions<R, B>): string | undefined
   return undefined
 }
 
-function handleInTurn<R>(eachRecord: (record: R, transaction: Transaction) => unknown) {
-  return async (records: R[], transaction: Transaction) => {
-    for (const record of records) {
-      const result = eachRecord(record, transaction)
+function handleInTurn(eachRecord: Handler): Handler {
+  return async (records, ...rest) => {
+    for (const record of records as unknown[]) {
+      const result = eachRecord(record, ...rest)
       if (isPromise(result)) await result
     }
   }
-}
-
-function orderingKeyOfRecord({ key }: ConsumedRecord<unknown, unknown>): string | undefined {
-  if (key === null) return undefined
-  if (key instanceof Uint8Array) return bufferOf(key).toString('latin1')
-  return typeof key === 'object' ? JSON.stringify(key, replaceBigint) : String(key)
-}
-
-function replaceBigint(_name: string, value: unknown): unknown {
-  return typeof value === 'bigint' ? String(value) : value
 }

@@ -1,9 +1,9 @@
 import { TransientError } from '@ottla/platform'
 import { ClientError } from '../errors.ts'
 import { bytes } from '../serde/index.ts'
+import type { FailurePolicy } from '../user-code/failure-policy.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
-import { FailedRecords, type FailedRecordsOptions } from './records/failed-records.ts'
-import type { FailurePolicy } from './records/failure-policy.ts'
+import { DeadLetters, type DeadLettersOptions } from './records/dead-letters.ts'
 import { DeserializerUnavailableError, RecordDecoder, type UndecodableRecords } from './records/record-decoder.ts'
 import type { readSelection, TopicDeserializers } from './topics.ts'
 
@@ -14,14 +14,14 @@ export class TopicDecoders {
   readonly #decoders = new Map<string, RecordDecoder<unknown, unknown>>()
   readonly #deserializers = new Map<string, TopicDeserializers>()
   readonly #defaults: TopicDeserializers
-  readonly #sender: FailedRecordsOptions
+  readonly #sender: DeadLettersOptions
   readonly #configured: UndecodableRecords | undefined
   #undecodable: UndecodableRecords
   /** The subscribed topics if all are typed, so that the handler expects no other types. */
   #typedTopics: readonly string[] = []
   readonly #hasOwnDefaults: boolean
 
-  constructor(options: ConsumerOptions<unknown, unknown>, sender: FailedRecordsOptions) {
+  constructor(options: ConsumerOptions<unknown, unknown>, sender: DeadLettersOptions) {
     this.#sender = sender
     this.#defaults = { key: options.key ?? bytes(), value: options.value ?? bytes() }
     this.#hasOwnDefaults = (options.key ?? options.value) !== undefined
@@ -62,25 +62,26 @@ export class TopicDecoders {
 
   /** Returns whether the decoders changed. The option `undecodable` takes precedence. */
   setPolicy(policy: FailurePolicy | undefined): boolean {
-    const next = this.#configured ?? (policy?.deadLetterTopic === undefined ? 'stop' : this.#deadLettersIn(policy))
+    const next =
+      this.#configured ??
+      (policy?.deadLetterTopic === undefined ? 'stop' : this.#deadLettersIn(policy.deadLetterTopic, policy))
     if (next === this.#undecodable) return false
     this.#undecodable = next
     this.#decoders.clear()
     return true
   }
 
-  #deadLettersIn(policy: FailurePolicy): UndecodableRecords {
-    const failed = new FailedRecords({ ...policy, retryTopics: [] }, this.#sender)
+  #deadLettersIn(topic: string, policy: FailurePolicy): UndecodableRecords {
+    const deadLetters = new DeadLetters(topic, policy, this.#sender)
     return (record, error) =>
-      failed.sendUndecodable(record, error).catch((cause: unknown) => {
+      deadLetters.sendUndecodable(record, error).catch((cause: unknown) => {
         throw cause instanceof TransientError ? new DeserializerUnavailableError(record, cause) : cause
       })
   }
 
   #parseUndecodable(given: ConsumerOptions['undecodable']): UndecodableRecords | undefined {
     if (given === undefined || given === 'stop' || given === 'skip' || typeof given === 'function') return given
-    if (typeof given?.deadLetterTopic === 'string')
-      return this.#deadLettersIn({ deadLetterTopic: given.deadLetterTopic })
+    if (typeof given?.deadLetterTopic === 'string') return this.#deadLettersIn(given.deadLetterTopic, {})
     const expected = "'stop', 'skip', a function or { deadLetterTopic }"
     throw new ClientError('invalid-config', `undecodable=${JSON.stringify(given)}: expected ${expected}`)
   }

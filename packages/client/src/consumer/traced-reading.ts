@@ -1,5 +1,6 @@
 import type { Clock } from '@ottla/platform'
 import type { TracedRecords, Tracing } from '../tracing/tracing.ts'
+import type { CallContext } from '../user-code/call-context.ts'
 import { ConsumedBatch } from './records/consumed-batch.ts'
 import type { ConsumedRecord } from './records/consumed-record.ts'
 import type { RunOptions } from './run.ts'
@@ -40,15 +41,15 @@ export function tracedIterator<R>(
 
 /** Wraps the handlers so that each call runs in its own span. */
 export function tracedHandlers<R, B>(options: RunOptions<R, B>, { tracing, groupId }: TracedReader): RunOptions<R, B> {
-  const traced = <One>(handler: ((item: One, ...rest: unknown[]) => unknown) | undefined) => {
+  const traced = <One>(handler: ((item: One, ...rest: [CallContext]) => unknown) | undefined) => {
     if (handler === undefined) return undefined
-    const handle = (item: One, ...rest: unknown[]) => {
+    const handle = (item: One, ...rest: [CallContext]) => {
       const call = () => handler(item, ...rest)
       if (Array.isArray(item)) return tracing.processMany(item.map(tracedRecords), groupId, call)
       return tracing.process(tracedRecords(item as Item), groupId, call)
     }
-    // Keep the handler's name, which the blocked-event-loop warning reports.
-    return Object.defineProperty(handle, 'name', { value: handler.name })
+    // The warning about a blocked event loop reports the name, and the length says whether the handler takes a context.
+    return Object.defineProperties(handle, { name: { value: handler.name }, length: { value: handler.length } })
   }
   const { eachRecord, eachRecords, eachBatch } = options
   return { ...options, eachRecord: traced(eachRecord), eachRecords: traced(eachRecords), eachBatch: traced(eachBatch) }

@@ -13,6 +13,7 @@ import {
   syncGroupApi,
 } from '@ottla/protocol/messages'
 import type { Exchange, ExchangeObserver } from '../connection/connection.ts'
+import { chooseWorst, type Health } from '../health.ts'
 import { Measure } from './measure.ts'
 
 /** One metric value, named as in the Java clients. */
@@ -38,6 +39,14 @@ export interface MeasuredConsumer {
   /** The largest lag among its partitions; `undefined` if none is known yet. */
   readonly lagMax: number | undefined
   readPartitions?(): MeasuredPartition[]
+  /** Returns undefined for a consumer that has never called `run`. */
+  readWork?(): MeasuredWork | undefined
+}
+
+export interface MeasuredWork {
+  readonly kind: 'consumer' | 'queue'
+  readonly health: Health
+  readonly heldCount: number
 }
 
 interface MeasuredPartition {
@@ -123,6 +132,8 @@ export function listClientMetrics() {
       ),
       ...ofRequests.map((name) => describeMetric(`${role}-node`, name)),
     ]),
+    describeMetric('consumer-handler', 'held-records'),
+    describeMetric('work', 'status'),
     describeMetric('producer-topic', 'record-send-total'),
     describeMetric('consumer', 'poll-idle-ratio-avg'),
     describeMetric('consumer-coordinator', 'assigned-partitions'),
@@ -324,7 +335,26 @@ export class ClientMetrics implements ExchangeObserver {
       add('consumer-fetch-manager', 'records-lag', lag, tags)
       add('consumer-partition', 'records-consumed-total', recordCount, tags)
     }
+    this.#readWork(add)
     return metrics
+  }
+
+  /** The consumers of one group share a series, which has the worst of their states. */
+  #readWork(add: (group: string, name: string, value: number, tags?: ClientMetric['tags']) => void): void {
+    const all = [...this.#consumers].flatMap((one) => {
+      const work = one.readWork?.()
+      return work === undefined ? [] : { ...work, name: one.labels.group_id ?? '' }
+    })
+    if (all.length === 0) return
+    add(
+      'consumer-handler',
+      'held-records',
+      all.reduce((sum, { heldCount }) => sum + heldCount, 0),
+    )
+    for (const [name, { kind }] of new Map(all.map((one) => [one.name, one]))) {
+      const { state, reason } = chooseWorst(all.flatMap((one) => (one.name === name ? one.health : [])))
+      add('work', 'status', 1, { kind, name, state: reason === 'paused' ? reason : state })
+    }
   }
 
   #countSent({ queue: { topic }, recordCount }: SentBatch): void {

@@ -25,7 +25,8 @@ export function groupFamilies(prefix: string, metrics: readonly Metric[]) {
 }
 
 export function formatFamilyName(prefix: string, { group, name }: Pick<Metric, 'group' | 'name'>): string {
-  return identifier(`${prefix}_${group}_${name}`)
+  // The servers have this metric too, so that one alert covers all work.
+  return group === 'work-metrics' ? `ottla_work_${name}` : identifier(`${prefix}_${group}_${name}`)
 }
 
 function identifier(name: string): string {

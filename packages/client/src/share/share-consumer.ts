@@ -5,6 +5,7 @@ import { warnOfCloseOptions } from '../config/unknown-options.ts'
 import {
   CloseWait,
   type ConsumerCloseOptions,
+  chooseCloseMs,
   SHORT_CLOSE_MS,
   STEP_CLOSE_MS,
 } from '../consumer/callbacks/close-wait.ts'
@@ -231,8 +232,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    */
   close(options: ConsumerCloseOptions = {}): Promise<void> {
     warnOfCloseOptions(this.#cluster.logger, options)
-    const { timeoutMs = this.#reader?.closeMs ?? 0, waitMsMax = timeoutMs } = options
-    this.#closing ??= this.#close(Math.min(timeoutMs, waitMsMax))
+    this.#closing ??= this.#close(chooseCloseMs(options, this.#reader?.closeMs ?? 0))
     return this.#reader === undefined ? this.#closing : this.#closeWait.join(this.#closing)
   }
 

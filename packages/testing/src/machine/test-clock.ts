@@ -8,7 +8,7 @@ export interface TestClock {
   now(): number
   /**
    * Moves the clock forward. Session and transaction timeouts, retention and compaction that become due are triggered.
-   * The clocks of clients do not move.
+   * The clocks of clients do not move, except for a record that `run` holds until others show whether it is bad.
    */
   advance(duration: Duration): Promise<void>
 }

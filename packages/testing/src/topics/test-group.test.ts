@@ -32,3 +32,18 @@ it('sees a consumer with default settings catch up, but only with the records th
   void consumer.run({ eachRecord() {} })
   expect(await kafka.group('billing').expectCaughtUp()).toMatchObject([{ committed: 1 }])
 })
+
+it("names a held record, and sets it aside when the test's clock has advanced", async () => {
+  await using kafka = await startBroker({ topics: ['orders', 'dead'], timeout: '60s' })
+  await using client = await connect({ bootstrapServers: kafka.bootstrapServers, defaults: 'safe-v2', logger: false })
+  await kafka.topic('orders').produce('malformed')
+  const consumer = client.consumer({ groupId: 'billing', topics: ['orders'] })
+  void consumer.run({ eachRecord: () => Promise.reject(new Error('HTTP 422')), onFailure: { deadLetterTopic: 'dead' } })
+  await expect.poll(() => consumer.health().reason, { timeout: 60_000 }).toBe('held')
+  await expect(kafka.group('billing').expectCaughtUp({ timeout: 0 })).rejects.toThrow(
+    /holding orders-0 at offset 0.*HTTP 422/,
+  )
+  await kafka.clock.advance('10m')
+  await kafka.group('billing').expectCaughtUp()
+  await kafka.topic('dead').expectRecords(['malformed'])
+})

@@ -1,5 +1,5 @@
 import type { Client, TopicPartition } from '@ottla/client'
-import { watchScheduledCommits } from '@ottla/client/internal'
+import { hurryCommits, listObstacles } from '../client-waits.ts'
 import type { Settings } from '../options.ts'
 import { only, type TestContext } from '../test-context.ts'
 import { type Condition, expectThat, type WaitOptions } from '../waiting.ts'
@@ -26,10 +26,6 @@ interface Description {
 }
 
 type Position = TopicPartition & { readonly offset?: number | undefined; readonly lag?: number | undefined }
-
-/** The default of `auto.commit.interval.ms`. It equals the default timeout of a test in Jest and Vitest. */
-const USUAL_COMMIT_INTERVAL_MS = 5_000
-const scheduledCommits = watchScheduledCommits()
 
 /** A test's view of a consumer group or share group. */
 export class TestGroup {
@@ -113,25 +109,25 @@ export class TestGroup {
       `${topic}-${partition} committed=${committed ?? 'nothing'} lag=${lag}`
     const look = async () => {
       const offsets = await this.offsets()
-      if (offsets.some(({ lag }) => lag > 0)) await this.#hurryCommits()
+      const { clusterId } = (await this.#context.client()).cluster.metadata
+      if (offsets.some(({ lag }) => lag > 0)) void hurryCommits(clusterId, this.id)
+      const obstacles = describeObstacles(listObstacles(clusterId, this.id))
       const found = offsets.length === 0 ? '\nIt has no assigned partitions and no commits' : listed(offsets, line)
       return {
         holds: offsets.length > 0 && offsets.every(({ lag }) => lag === 0),
         value: offsets,
-        explain: (isNot: boolean) => `Expected group ${this.id} ${isNot ? 'not ' : ''}to be caught up${found}`,
+        explain: (isNot: boolean) =>
+          `Expected group ${this.id} ${isNot ? 'not ' : ''}to be caught up${found}${obstacles}`,
       }
     }
     return { timeout, look }
   }
+}
 
-  /** A longer interval is left alone, because a test may have set it to prevent commits. */
-  async #hurryCommits(): Promise<void> {
-    const { clusterId } = (await this.#context.client()).cluster.metadata
-    for (const commit of [...scheduledCommits]) {
-      const isOwn = commit.groupId === this.id && (commit.clusterId ?? clusterId) === clusterId
-      if (isOwn && commit.intervalMs <= USUAL_COMMIT_INTERVAL_MS) commit.commitNow()
-    }
-  }
+function describeObstacles(lines: readonly string[]): string {
+  if (lines.length === 0) return ''
+  const advice = "To set a held record aside, throw a BadRecordError, or call kafka.clock.advance('10m')"
+  return `\nIts handler waits${listed(lines, (line) => line)}\n${advice}`
 }
 
 /** Returns `undefined` for a group that does not exist yet. */

@@ -14,8 +14,14 @@ export const SHORT_CLOSE_MS = 1_000
 export interface ConsumerCloseOptions {
   /** How long to wait for the records that are being processed. */
   readonly timeoutMs?: number
-  /** @internal Shortens that wait, so that `client.close` meets its own timeout. */
+  /** @internal The part of the timeout of `client.close` that handlers may use. */
   readonly waitMsMax?: number
+}
+
+/** Returns how long `close` waits. Only a handler or a loop body gets more than its default from `client.close`. */
+export function chooseCloseMs({ timeoutMs, waitMsMax }: ConsumerCloseOptions, defaultMs: number): number {
+  if (waitMsMax === undefined) return timeoutMs ?? defaultMs
+  return Math.min(timeoutMs ?? (defaultMs === STEP_CLOSE_MS ? waitMsMax : defaultMs), waitMsMax)
 }
 
 /** Lets `close` wait for the records that are being handled, except for those whose handler is itself awaiting `close`. */

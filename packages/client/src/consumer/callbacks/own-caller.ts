@@ -16,7 +16,11 @@ let instanceCount = 0
  */
 export class OwnCaller {
   /** Awaits a handler's result inside a stack frame whose name is unique to this consumer. */
-  readonly awaitHandler: (result: unknown, onDone: () => void, onFailed: (error: unknown) => unknown) => Promise<void>
+  readonly awaitHandler: (
+    result: unknown,
+    onDone: (value: unknown) => void,
+    onFailed: (error: unknown) => unknown,
+  ) => Promise<void>
   readonly #handlerFrame = `consumerHandler${++instanceCount}`
   #loopFunction: string | undefined
 
@@ -25,15 +29,16 @@ export class OwnCaller {
     const awaitNamed =
       process.versions.bun === undefined
         ? undefined
-        : new Function(`return async function ${this.#handlerFrame}(result) { await result }`)()
+        : new Function(`return async function ${this.#handlerFrame}(result) { return await result }`)()
     this.awaitHandler = async (result, onDone, onFailed) => {
+      let value: unknown
       try {
-        await (awaitNamed?.(result) ?? result)
+        value = await (awaitNamed?.(result) ?? result)
       } catch (error) {
         await onFailed(error)
         return
       }
-      onDone()
+      onDone(value)
     }
     Object.defineProperty(this.awaitHandler, 'name', { value: this.#handlerFrame })
   }

@@ -12,6 +12,10 @@ export class Progress {
   confirmedOffset = 0
   /** Whether the application has moved the position, and so no longer wants the records that wait for a handler. */
   isReplacedBySeek = false
+  /** Whether `run` has left a record to the partition's next owner, so that it must not start later ones. */
+  isReleased = false
+  /** The highest offset that a handler of a `run` by key has received. */
+  highestStarted = -1
   /**
    * The start offset of each record or batch that was passed to the application, in order. Entries before the index
    * `#first` are processed.

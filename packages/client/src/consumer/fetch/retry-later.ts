@@ -1,6 +1,6 @@
 import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { Cluster } from '../../cluster.ts'
-import { DeadLetterLimitError } from '../records/failure-policy.ts'
+import { DeadLetterLimitError } from '../../user-code/failure-policy.ts'
 import type { DeserializerUnavailableError } from '../records/record-decoder.ts'
 import type { AssignedPartition } from './assigned-partition.ts'
 

@@ -3,7 +3,8 @@ import { ClientError } from '../../errors.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { RecordSlice } from '../fetch/record-slice.ts'
 import type { SliceSink, Taken } from '../fetch/record-source.ts'
-import type { FailedRecords } from '../records/failed-records.ts'
+import type { DeadLetters } from '../records/dead-letters.ts'
+import type { Feed } from './feed.ts'
 import { Postponed } from './postponed.ts'
 import type { RunReader } from './run-reader.ts'
 
@@ -34,11 +35,11 @@ export function parseBatchLimits(given: BatchLimits = {}): Limits {
 }
 
 /** Collects the next batch from all partitions. Its records count as being processed, so a rebalance waits for them. */
-export class BatchCollector implements SliceSink {
+export class BatchCollector implements SliceSink, Feed<RecordSlice> {
   readonly postponed: Postponed<RecordSlice>
   readonly #reader: RunReader
   readonly #limits: Limits
-  readonly #failed: FailedRecords
+  readonly #deadLetters: DeadLetters | undefined
   readonly #partitions = new Set<AssignedPartition>()
   #slices: Taken<RecordSlice>[] = []
   #recordCount = 0
@@ -46,11 +47,11 @@ export class BatchCollector implements SliceSink {
   /** When the batch must be handled, once it has a record. */
   deadlineMs: number | undefined
 
-  constructor(reader: RunReader, limits: Limits, failed: FailedRecords) {
+  constructor(reader: RunReader, limits: Limits, deadLetters: DeadLetters | undefined) {
     this.postponed = new Postponed(reader)
     this.#reader = reader
     this.#limits = limits
-    this.#failed = failed
+    this.#deadLetters = deadLetters
   }
 
   get bytesLeft(): number {
@@ -58,7 +59,7 @@ export class BatchCollector implements SliceSink {
   }
 
   /** Whether the batch must not wait for more records. */
-  get isComplete(): boolean {
+  get #isComplete(): boolean {
     if (this.#isFull) return true
     if (this.deadlineMs === undefined) return false
     return (
@@ -72,11 +73,11 @@ export class BatchCollector implements SliceSink {
 
   /** Each record of a retry topic is due at its own time. */
   recordsLeftFor(topic: string): number {
-    return this.#failed.retryTopics.includes(topic) ? 1 : this.#limits.maxRecords - this.#recordCount
+    return this.#deadLetters?.retryTopics.includes(topic) ? 1 : this.#limits.maxRecords - this.#recordCount
   }
 
   add(slice: Taken<RecordSlice>): void {
-    const delayMs = this.#failed.delayOf(slice.item.records[0]!)
+    const delayMs = this.#deadLetters?.delayOf(slice.item.records[0]!) ?? 0
     if (delayMs > 0) return void this.postponed.add(slice, delayMs)
     this.deadlineMs ??= this.#reader.clock.monotonicMs() + this.#limits.maxWaitMs
     this.#slices.push(slice)
@@ -85,8 +86,14 @@ export class BatchCollector implements SliceSink {
     this.#sizeBytes += slice.item.sizeBytes
   }
 
+  take(): Taken<RecordSlice>[] | Promise<undefined> | undefined {
+    const filling = this.#fill()
+    if (filling !== undefined) return filling.then(() => undefined)
+    return this.#isComplete ? this.flush() : undefined
+  }
+
   /** Adds the records that are available. If it returns a promise, call it again afterwards. */
-  fill(): Promise<unknown> | undefined {
+  #fill(): Promise<unknown> | undefined {
     while (!this.#isFull) {
       const due = this.postponed.takeDue()
       if (due !== undefined) {
@@ -99,8 +106,7 @@ export class BatchCollector implements SliceSink {
     return undefined
   }
 
-  /** Returns the batch, and starts the next one. */
-  take(): Taken<RecordSlice>[] {
+  flush(): Taken<RecordSlice>[] {
     const slices = this.#slices
     this.#slices = []
     this.#partitions.clear()

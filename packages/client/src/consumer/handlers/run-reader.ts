@@ -1,22 +1,15 @@
 import type { Clock, LogFields, Logger } from '@ottla/platform'
 import type { Producer } from '../../producer/producer.ts'
+import type { CallRunner } from '../../user-code/call-runner.ts'
+import type { FailurePolicy } from '../../user-code/failure-policy.ts'
+import type { HandlerWatch } from '../../user-code/handler-watch.ts'
 import type { OwnCaller } from '../callbacks/own-caller.ts'
 import type { MaybeTaken, SliceSink, Taken } from '../fetch/record-source.ts'
-import type { SendRecord } from '../records/failed-records.ts'
-import type { FailurePolicy } from '../records/failure-policy.ts'
-import type { HandlerWatch } from '../records/handler-watch.ts'
+import type { SendRecord } from '../records/dead-letters.ts'
 import type { RunTransactions } from './run-transactions.ts'
 
-/** The longest time to call handlers without yielding to the event loop. */
-export const TURN_MS = 10
-
-/** The running handlers of a `run`. */
-export interface ActiveHandlers {
-  count(): number
-  current(): readonly Taken<unknown>[]
-  /** When each call began. The time is infinite for a handler that waits for an outage to end. */
-  startTimes(): Iterable<number>
-}
+/** The handlers of a `run`, as their consumer sees them. */
+export type ActiveHandlers = Pick<CallRunner<Taken<unknown>>, 'calls' | 'findBusySinceMs' | 'listItems'>
 
 /** The consumer operations that `runHandlers` needs. */
 export interface RunReader<R = unknown, B = unknown> {
@@ -36,18 +29,19 @@ export interface RunReader<R = unknown, B = unknown> {
   takeSlice(sink: SliceSink): boolean | Promise<unknown>
   /** Waits until `take` returns an item. Resolves with `undefined` when the consumer ends or the deadline passes. */
   next<Item>(take: () => Item | undefined | Promise<Item | undefined>, deadlineMs?: number): Promise<Item | undefined>
-  /** Waits for a condition that only events of the consumer change. Resolves with false after the timeout. */
-  waitUntil(condition: () => boolean, timeoutMs: number): Promise<boolean>
+  /** Sets the function that is called at a rebalance, a seek, a failure of the consumer and its end. */
+  onInterrupted(listener: (() => void) | undefined): void
   /** Lets a rebalance proceed without this unprocessed item. */
   abandon(taken: Taken<unknown>): void
   finish(taken: Taken<unknown>): void
   /** Rewinds to an unprocessed item, so that it is delivered again. */
   giveBack(taken: Taken<unknown>): void
-  /** Makes the pending calls of `next` and `waitUntil`, and a `close` that waits for handlers, check again. */
+  /** Makes the pending calls of `next`, and a `close` that waits for handlers, check again. */
   wake(): void
   /** Like `wake`, but also rejoins the group if a slow handler has made the consumer leave. */
   onHandlerEnded(): void
-  busy(handlers: ActiveHandlers): void
+  /** With `isPassing`, a handler can get a record while an earlier one of its partition is held. */
+  busy(handlers: ActiveHandlers, isPassing: boolean): void
   readonly awaitHandler: OwnCaller['awaitHandler']
   check(sinceMs: number, describe: () => LogFields): void
   /** Yields to the event loop. */

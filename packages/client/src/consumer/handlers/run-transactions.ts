@@ -5,11 +5,11 @@ import { ClientError, isRetriableError, recoveryOf } from '../../errors.ts'
 import { isOfReplacedTopic } from '../../position/position.ts'
 import type { Producer, Transaction } from '../../producer/producer.ts'
 import type { TransactionGroup } from '../../producer/transaction-requests.ts'
+import type { HandlerWatch } from '../../user-code/handler-watch.ts'
 import type { AssignedPartition } from '../fetch/assigned-partition.ts'
 import type { Progress } from '../fetch/progress.ts'
 import type { RecordSlice } from '../fetch/record-slice.ts'
 import type { Taken } from '../fetch/record-source.ts'
-import type { HandlerWatch } from '../records/handler-watch.ts'
 
 interface RunTransactionsOptions {
   readonly cluster: Cluster
@@ -59,6 +59,18 @@ export class RunTransactions {
     const offsets: Offsets = this.#listHandled()
     for (const { partition, progress, item } of slices) offsets.set(partition, { offset: item.nextOffset, progress })
     await this.#transact(offsets, fill)
+  }
+
+  /** Runs `fill` in a transaction that is always aborted. */
+  async rehearse(fill: (transaction: Transaction) => unknown): Promise<void> {
+    const rehearsed = new Error('the rehearsal has ended')
+    const run = async (transaction: Transaction) => {
+      await fill(transaction)
+      throw rehearsed
+    }
+    await this.#transact(new Map(), run).catch((error: unknown) => {
+      if (error !== rehearsed) throw error
+    })
   }
 
   /** Commits the offsets that have only passed transaction markers or undecodable records. */

@@ -4,7 +4,7 @@ import { expect, it, vi } from 'vitest'
 import { json, string } from '../../serde/text.ts'
 import { topic } from '../../serde/topic.ts'
 import { play, t0 } from '../../testing/consumer-scene.ts'
-import { failureHeaders } from './failed-records.ts'
+import { failureHeaders } from './dead-letters.ts'
 import { RecordDecoder } from './record-decoder.ts'
 import { headersAsStrings, keyAsString } from './record-strings.ts'
 

@@ -4,7 +4,7 @@ import { ClientError } from '../../errors.ts'
 import { keepBytes } from '../../serde/bytes.ts'
 import type { Deserializer, SerdeContext } from '../../serde/index.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
-import { originalTopicOf } from './failed-records.ts'
+import { originalTopicOf } from './dead-letters.ts'
 import { TopicIdStamp } from './topic-id-stamp.ts'
 
 /**

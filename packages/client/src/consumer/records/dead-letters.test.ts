@@ -5,29 +5,18 @@ import { expect, it, vi } from 'vitest'
 import { json, string } from '../../serde/text.ts'
 import { topic } from '../../serde/topic.ts'
 import { play, t0 } from '../../testing/consumer-scene.ts'
-import { FailedRecords, failureHeaders } from './failed-records.ts'
-import { HandlerWatch } from './handler-watch.ts'
+import { HandlerWatch } from '../../user-code/handler-watch.ts'
+import { DeadLetters, failureHeaders } from './dead-letters.ts'
 import { headerAsString } from './record-strings.ts'
 
 const record = { ...t0, offset: 3, headers: [] }
-const running = { isLost: () => false, hasRunFailed: () => false, isEnding: () => false }
-const fail = () => Promise.reject(new Error('x'.repeat(2_000)))
+const failure = { kind: 'unknown', error: new Error('x'.repeat(2_000)) }
+const fail = () => Promise.reject(failure.error)
 const withHeader = (topic, key, value) => ({ ...record, topic, headers: [{ key, value: Buffer.from(String(value)) }] })
-function setUp({ stub }, policy = {}, handlingMsMax = undefined) {
+function setUp({ stub }, policy = {}) {
   const send = vi.fn()
-  return {
-    send,
-    failed: new FailedRecords(
-      { deadLetterTopic: 'dead', ...policy },
-      {
-        clock: stub.clock,
-        logger: stub.logger,
-        send,
-        handlingMsMax,
-        watch: new HandlerWatch({ metrics: stub.cluster.metrics }),
-      },
-    ),
-  }
+  const watch = new HandlerWatch({ metrics: stub.cluster.metrics, clock: stub.clock })
+  return { send, failed: new DeadLetters('dead', policy, { logger: stub.logger, send, watch }) }
 }
 
 it('postpones a record of a retry topic, unless its time is past or implausible', () =>
@@ -52,15 +41,21 @@ it.each([
 ])(
   'with the dead letter topic %s, makes %i of 4 attempts that would exceed the poll interval',
   (deadLetterTopic, count) =>
-    play(async (scene) => {
-      const { warnings, sleep } = scene
-      await sleep(5_000)
-      const call = vi.fn(() => sleep(200).then(fail))
-      await Promise.allSettled([
-        setUp(scene, { deadLetterTopic, attempts: 4 }, 1_000).failed.handle(record, () => ({}), call, running),
+    play(async ({ stub, warnings, sleep, consume }) => {
+      stub.append('t', 0, ['a'])
+      const eachRecord = vi.fn(() => sleep(200).then(fail))
+      const consumer = consume(
+        { maxPollIntervalMs: deadLetterTopic ? 1_000 : 2_000 },
+        { send: vi.fn(async () => undefined) },
+      )
+      await Promise.race([
+        Promise.allSettled([consumer.run({ eachRecord, onFailure: { deadLetterTopic, attempts: 4 } })]),
+        sleep(5_000),
       ])
-      expect(call).toHaveBeenCalledTimes(count)
-      expect(warnings).toMatchObject(count === 4 ? [] : [{ ...t0, offset: 3, failureCount: 2, attempts: 4 }])
+      expect(eachRecord).toHaveBeenCalledTimes(count)
+      expect(warnings.filter(({ message }) => message.includes('early'))).toMatchObject(
+        count === 4 ? [] : [{ ...t0, offset: 0, failureCount: 2, attempts: 4 }],
+      )
     }),
 )
 
@@ -68,10 +63,11 @@ it.each([
   [40_000, 100],
   [90_000, 180],
 ])('limits a backoff of %i ms to a minute or to itself, and the error to 1,000 characters', (backoffMs, seconds) =>
-  play(async (scene) => {
-    const { world } = scene
-    const { failed, send } = setUp(scene, { backoffMs, attempts: 3 })
-    await failed.handle(record, () => ({}), fail, running)
+  play(async ({ world, stub, consume }) => {
+    stub.append('t', 0, ['a'])
+    const send = vi.fn(async () => void consumer.close())
+    const consumer = consume({}, { send })
+    await consumer.run({ eachRecord: fail, onFailure: { deadLetterTopic: 'dead', backoffMs, attempts: 3 } })
     expect([
       Math.round(world.nowMs / 1_000),
       headerAsString(send.mock.lastCall[1], failureHeaders.error).length,
@@ -88,7 +84,10 @@ it.each([
   play(async (scene) => {
     const { warnings } = scene
     const { failed, send } = setUp(scene, { retryTopics: [{ topic: 'r', delayMs: 1 }] })
-    await failed.handle(withHeader(topic, failureHeaders.failures, failureCount), () => ({}), fail, running)
+    await failed.forward(
+      { record: withHeader(topic, failureHeaders.failures, failureCount), bytes: {}, failure },
+      () => false,
+    )
     expect([send.mock.calls.length, warnings]).toMatchObject([
       sendCount,
       sendCount ? [] : [{ topic, partition: 0, offset: 3, failureCount, error: expect.any(Error) }],
@@ -97,27 +96,34 @@ it.each([
 )
 
 it.each([
-  ['isLost', 0, 0, 1],
-  ['isLost', 50, 100, 1],
-  ['isLost', 105, 110, 2],
-  ['isLost', 500, 1_110, 2],
-  ['isEnding', 105, 110, 2],
-  ['hasRunFailed', 105, 110, 2],
-])('if %s from %i ms, gives a record up at %i ms', (flag, sinceMs, endMs, callCount) =>
-  play(async (scene) => {
-    const { world, sleep } = scene
-    const { failed, send } = setUp(scene, { attempts: 2 })
-    send.mockImplementation(() => sleep(10).then(() => Promise.reject(new KafkaError('REQUEST_TIMED_OUT'))))
-    const call = vi.fn(fail)
-    const [{ status }] = await Promise.allSettled([
-      failed.handle(record, () => ({}), call, { ...running, [flag]: () => world.nowMs >= sinceMs }),
-    ])
-    expect([status, Math.round(world.nowMs), call.mock.calls.length]).toEqual([
-      flag === 'isLost' ? 'fulfilled' : 'rejected',
-      endMs,
-      callCount,
-    ])
-  }),
+  ['lost', 5, 1, 0],
+  ['lost', 50, 1, 0],
+  ['lost', 125, 2, 1],
+  ['lost', 500, 2, 1],
+  ['ending', 125, 2, 1],
+])(
+  'if the consumer is %s from %i ms, gives a record up after %i calls and %i writes',
+  (event, sinceMs, callCount, sendCount) =>
+    play(async ({ stub, sleep, consume }) => {
+      stub.append('t', 0, ['a'])
+      const stop = new AbortController()
+      const send = vi.fn(() => sleep(10).then(() => Promise.reject(new KafkaError('REQUEST_TIMED_OUT'))))
+      const consumer = consume({ signal: stop.signal }, { send })
+      // `close` gives up the partitions when its time is over.
+      const interrupt = () => (event === 'lost' ? consumer.close({ timeoutMs: 0 }) : stop.abort())
+      const eachRecord = vi.fn(() => {
+        if (eachRecord.mock.calls.length === 1) void sleep(sinceMs).then(interrupt)
+        return sleep(10).then(fail)
+      })
+      const [{ status }] = await Promise.allSettled([
+        consumer.run({ eachRecord, onFailure: { deadLetterTopic: 'dead', attempts: 2 } }),
+      ])
+      expect([status, eachRecord.mock.calls.length, send.mock.calls.length]).toEqual([
+        event === 'lost' ? 'fulfilled' : 'rejected',
+        callCount,
+        sendCount,
+      ])
+    }),
 )
 
 it('decodes a retried record as its original topic, and keeps the retry topic in a new subscription', () =>

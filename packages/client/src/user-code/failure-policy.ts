@@ -1,12 +1,15 @@
 import { classifyFailure, TransientError } from '@ottla/platform'
 import type { DefaultsName, DefaultsTables } from '@ottla/platform/internal/defaults'
-import { applyDefaults } from '../../config/other-defaults.ts'
-import { rejectUnknownOptions } from '../../config/unknown-options.ts'
-import { ClientError, isRejectedLogin, isRetriableError } from '../../errors.ts'
+import { findRetryAfterMs, isBadRecord, isTimeout } from '@ottla/platform/internal/failure-details'
+import { applyDefaults } from '../config/other-defaults.ts'
+import { rejectUnknownOptions } from '../config/unknown-options.ts'
+import { ClientError, isRejectedLogin, isRetriableError } from '../errors.ts'
+import { CallTimeoutError } from './call-context.ts'
+import type { Failure } from './call-schedule.ts'
 
 /** What `run` does with a record whose handler throws. */
 export interface FailurePolicy {
-  /** How many times to call the handler before moving the record to another topic. Defaults to 1. */
+  /** How many failures a record may cost before it moves to another topic. Defaults to 1, and to 5 with `needsEvidence`. */
   readonly attempts?: number | undefined
   /** The backoff before the second attempt, doubled for each further one. Defaults to 100. */
   readonly backoffMs?: number | undefined
@@ -25,10 +28,15 @@ export interface FailurePolicy {
    * It is on with the safe defaults, `eachRecords`, `producer` or `isTransient`.
    */
   readonly waitsForOutages?: boolean | undefined
+  /**
+   * Whether an unknown error costs an attempt only if the record fails both before and after another one has succeeded.
+   * Meanwhile the record is held, and those with other keys pass it. It is on with the defaults `safe-v2`.
+   */
+  readonly needsEvidence?: boolean | undefined
   /** Recognizes further outages, besides those of `isTransientFailure` and the client's own retriable errors. */
   readonly isTransient?: ((error: unknown) => boolean) | undefined
   /**
-   * After this many dead letters without a success, the next failing record is retried instead, and the consumer is `stuck`.
+   * After this many dead letters without a success, the next failing record is retried instead, and the consumer is `stopped`.
    * It is 25 with the safe defaults, `eachRecords` or `producer`, and otherwise `Infinity`.
    */
   readonly consecutiveDeadLettersMax?: number | undefined
@@ -42,6 +50,9 @@ export interface RetryTopic {
 }
 
 const DEAD_LETTERS_MAX = 25
+/** A record must then fail ten times in a row. If a service fails one call in five, one good record in ten million does. */
+const ATTEMPTS_WITH_EVIDENCE = 5
+const BACKOFF_MS = 100
 
 /** Other defaults for `onFailure`. */
 export const runDefaults: DefaultsTables = {
@@ -52,36 +63,72 @@ export const runDefaults: DefaultsTables = {
       risk: 'A fault of the application, such as a missing table, can move a whole topic to the dead letter topic.',
     },
   },
+  'safe-v2': {
+    needsEvidence: {
+      value: true,
+      risk: 'An outage whose error is unknown makes dead letters of good records, or ends `run`.',
+    },
+  },
 }
+
+/** A policy with all its defaults. */
+export type CompletePolicy = FailurePolicy & {
+  readonly attempts: number
+  readonly backoffMs: number
+  readonly waitsForOutages: boolean
+  readonly needsEvidence: boolean
+  readonly consecutiveDeadLettersMax: number
+}
+
+const LIMIT_REMEDY = 'Fix the cause, or call consumer.resume() or restart to allow as many again'
 
 /** The reason why a failed record is retried instead of becoming one more dead letter. */
 export class DeadLetterLimitError extends TransientError {
   constructor(limit: number, cause: unknown) {
-    super(
-      `${limit} consecutive records became dead letters (consecutiveDeadLettersMax). Fix the cause, or call consumer.resume() or restart to allow as many again`,
-      { cause },
-    )
+    super(`${limit} consecutive records became dead letters (consecutiveDeadLettersMax). ${LIMIT_REMEDY}`, { cause })
     this.name = 'DeadLetterLimitError'
   }
 }
 
-/** Adds the defaults to a policy. Returns undefined if every error ends the run. */
+/** Adds the defaults to a policy, and checks it. Returns undefined if every error ends the run. */
 export function completePolicy(
   given: FailurePolicy | undefined,
   { defaults, hasBatches }: { readonly defaults: DefaultsName | undefined; readonly hasBatches: boolean },
-): FailurePolicy | undefined {
+): CompletePolicy | undefined {
+  if (given && typeof given !== 'object')
+    throw new ClientError(
+      'invalid-argument',
+      "onFailure: expected an object such as { deadLetterTopic: 'orders-dead' }",
+    )
   const policy = applyDefaults(runDefaults, defaults, given || {})
+  // Evidence is a way to wait for an outage, so the table's value yields to an explicit choice not to wait.
+  const needsEvidence = (given?.waitsForOutages === false ? given.needsEvidence : policy.needsEvidence) ?? false
   const {
-    waitsForOutages = hasBatches || policy.isTransient !== undefined,
-    consecutiveDeadLettersMax = hasBatches ? DEAD_LETTERS_MAX : undefined,
+    attempts = needsEvidence ? ATTEMPTS_WITH_EVIDENCE : 1,
+    backoffMs = BACKOFF_MS,
+    waitsForOutages = hasBatches || needsEvidence || policy.isTransient !== undefined,
+    consecutiveDeadLettersMax = hasBatches || needsEvidence ? DEAD_LETTERS_MAX : Number.POSITIVE_INFINITY,
   } = policy
-  return given || waitsForOutages ? { ...policy, waitsForOutages, consecutiveDeadLettersMax } : undefined
+  const complete = { ...policy, attempts, backoffMs, waitsForOutages, needsEvidence, consecutiveDeadLettersMax }
+  checkPolicy(complete)
+  return given || waitsForOutages ? complete : undefined
 }
 
-/** Whether an error says nothing about the record, by the policy's own test or by the built-in one. */
-export function isOutage(error: unknown, { isTransient }: FailurePolicy): boolean {
+/** Whether an error says nothing about the record and is waited for, by the policy's own test or by the built-in one. */
+export function isOutage(error: unknown, { waitsForOutages, isTransient }: FailurePolicy): boolean {
+  if (waitsForOutages !== true) return false
   const classifyOwn = (one: object) => (isRetriableError(one) || isRejectedLogin(one) ? 'outage' : undefined)
   return classifyFailure(error, classifyOwn) !== 'permanent' || Boolean(isTransient?.(error))
+}
+
+/** @param nowMs The time since the epoch, for a `Retry-After` with a date. */
+export function judgeFailure(error: unknown, policy: FailurePolicy, nowMs: number): Failure {
+  if (isBadRecord(error)) return { kind: 'bad', error, isTimeout: false, retryAfterMs: 0 }
+  // The user has set this limit for one record, so other records can show that the record is at fault.
+  if (error instanceof CallTimeoutError && policy.needsEvidence)
+    return { kind: 'unknown', error, isTimeout: true, retryAfterMs: 0 }
+  if (!isOutage(error, policy)) return { kind: 'unknown', error, isTimeout: false, retryAfterMs: 0 }
+  return { kind: 'outage', error, isTimeout: isTimeout(error), retryAfterMs: findRetryAfterMs(error, nowMs) }
 }
 
 const policyNames: readonly (keyof FailurePolicy)[] = [
@@ -90,13 +137,13 @@ const policyNames: readonly (keyof FailurePolicy)[] = [
   'retryTopics',
   'deadLetterTopic',
   'waitsForOutages',
+  'needsEvidence',
   'isTransient',
   'consecutiveDeadLettersMax',
 ]
 
-/** Throws a `ClientError` if the policy is invalid. */
-export function checkPolicy(policy: FailurePolicy): void {
-  const { attempts = 1, retryTopics = [], deadLetterTopic } = policy
+function checkPolicy(policy: CompletePolicy): void {
+  const { attempts, retryTopics = [], deadLetterTopic } = policy
   rejectUnknownOptions('onFailure', policy, policyNames)
   for (const retryTopic of retryTopics) {
     if (typeof retryTopic?.topic !== 'string' || !(retryTopic.delayMs >= 0)) {
@@ -116,9 +163,13 @@ export function checkPolicy(policy: FailurePolicy): void {
       'retryTopics need a deadLetterTopic for records that fail in the last retry topic',
     )
   }
-  const { waitsForOutages = false, isTransient, consecutiveDeadLettersMax: limit = 1 } = policy
+  const { waitsForOutages, needsEvidence, isTransient, consecutiveDeadLettersMax: limit } = policy
   if (typeof waitsForOutages !== 'boolean')
     throw new ClientError('invalid-argument', `waitsForOutages=${JSON.stringify(waitsForOutages)}: expected a boolean`)
+  if (typeof needsEvidence !== 'boolean' || (needsEvidence && !waitsForOutages))
+    throw new ClientError('invalid-argument', 'needsEvidence must be a boolean, and waitsForOutages must not be false')
+  if (needsEvidence && !(policy.backoffMs >= 0 && policy.backoffMs < Number.POSITIVE_INFINITY))
+    throw new ClientError('invalid-argument', `backoffMs=${policy.backoffMs}: expected a number of at least 0`)
   if (isTransient !== undefined && (typeof isTransient !== 'function' || !waitsForOutages))
     throw new ClientError('invalid-argument', 'isTransient must be a function, and waitsForOutages must not be false')
   if (!(Number.isInteger(limit) && limit >= 1) && limit !== Number.POSITIVE_INFINITY)

@@ -1,0 +1,75 @@
+import {
+  type CallContext,
+  type Client,
+  type ConsumedRecord,
+  type Consumer,
+  type FailurePolicy,
+  type Health,
+  valueAsString,
+} from '@ottla/client'
+import type { Stage } from '../client/stage.ts'
+
+/** What a rule of the contract gives to a caller. The input is the topic `b`, whose values are ids. */
+export interface UserCode {
+  handle(ids: number[], signal: AbortSignal): Promise<unknown>
+  readonly onFailure: FailurePolicy
+  readonly timeoutMs?: number
+}
+
+export interface Instance {
+  readonly client: Client
+  readonly running: Promise<unknown>
+  health(): Health
+}
+
+/** A part that calls the user's code. Each is started with `safe-v2`, in the group `g`. */
+export interface ContractCaller {
+  readonly name: string
+  readonly hasBatches: boolean
+  readonly keepsKeyOrder: boolean
+  start(stage: Stage, code: UserCode): Instance
+  /** Counts the input that a new instance would not get. */
+  countCommitted(client: Client): Promise<number>
+}
+
+export const idOf = (record: Pick<ConsumedRecord, 'value'>) => Number(valueAsString(record))
+
+function consumerRun(
+  name: string,
+  hasBatches: boolean,
+  run: (consumer: Consumer, code: UserCode, client: Client) => Promise<void>,
+): ContractCaller {
+  return {
+    name,
+    hasBatches,
+    keepsKeyOrder: true,
+    start(stage, code) {
+      const client = stage.client({ defaults: 'safe-v2' })
+      const consumer = client.consumer({ groupId: 'g', topics: ['b'] })
+      return { client, running: run(consumer, code, client), health: () => consumer.health() }
+    },
+    countCommitted: async (client) =>
+      (await client.admin.groups.committed('g')).reduce((sum, { offset }) => sum + offset, 0),
+  }
+}
+
+function singly({ handle, ...options }: UserCode) {
+  return { ...options, eachRecord: (record: ConsumedRecord, { signal }: CallContext) => handle([idOf(record)], signal) }
+}
+
+export const callers: readonly ContractCaller[] = [
+  consumerRun('eachRecord', false, (consumer, code) => consumer.run(singly(code))),
+  consumerRun('eachRecord by key', false, (consumer, code) =>
+    consumer.run({ ...singly(code), by: 'key', concurrency: 3 }),
+  ),
+  consumerRun('eachRecords', true, (consumer, { handle, ...options }) =>
+    consumer.run({ ...options, eachRecords: (records, { signal }) => handle(records.map(idOf), signal) }),
+  ),
+  consumerRun('a transaction', true, (consumer, { handle, ...options }, client) =>
+    consumer.run({
+      ...options,
+      producer: client.producer({ transactionalId: `t-${client.random.integer(1e9)}`, transactionTimeoutMs: 900_000 }),
+      eachRecords: (records, _transaction, { signal }) => handle(records.map(idOf), signal),
+    }),
+  ),
+]
