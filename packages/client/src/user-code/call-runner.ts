@@ -71,7 +71,12 @@ export class CallRunner<Item> {
     this.#clock = watch.clock
     this.#schedule = new CallSchedule({
       ...caller,
-      ...{ concurrency, attempts, backoffMs, needsEvidence, consecutiveDeadLettersMax, attemptsMsMax },
+      concurrency,
+      attempts,
+      backoffMs,
+      needsEvidence,
+      consecutiveDeadLettersMax,
+      attemptsMsMax,
     })
     this.#removeFromWatch = watch.addRunner(this)
   }

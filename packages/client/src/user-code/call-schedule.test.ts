@@ -56,8 +56,13 @@ class Model {
     this.#service = service
     this.#durationMs = durationMs
     this.#schedule = new CallSchedule<Order>({
-      ...{ passing, concurrency, consecutiveDeadLettersMax },
-      ...{ attempts: 5, backoffMs: 100, needsEvidence: true, attemptsMsMax: NEVER },
+      passing,
+      concurrency,
+      consecutiveDeadLettersMax,
+      attempts: 5,
+      backoffMs: 100,
+      needsEvidence: true,
+      attemptsMsMax: NEVER,
       laneOf: ({ partition, key }) => (by === 'key' ? key && `${partition} ${key}` : partition),
       keyOf: ({ key }) => key,
       sizeOf: () => 100,

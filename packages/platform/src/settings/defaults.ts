@@ -56,7 +56,7 @@ export function selectDefaults(
   name: DefaultsName | undefined,
   read?: ReadSetting,
 ): DefaultsTable {
-  const table: DefaultsTable = Object.assign({}, ...listSafeNames(name).map((one) => tables?.[one]))
+  const table = Object.fromEntries(listSafeNames(name).flatMap((one) => Object.entries(tables?.[one] ?? {})))
   return Object.fromEntries(
     Object.entries(table).filter(([, { unless }]) => !unless || normalize(read?.(unless) ?? '') === ''),
   )
