@@ -79,6 +79,11 @@ const positions = {
     'If a change of the topology has renamed the store, its state starts again from nothing.',
     'Give the store its old name, which is in the name of the changelog, or reset the application. If it was removed on purpose, delete the changelog',
   ),
+  STORE_STARTED_LATE: certain(
+    'a store has no changelog, although the application has processed its input',
+    'The store and its results lack the earlier records.',
+    'Run the new topology under another application id, or reset the application. If the store may start empty, list it in storesStartingEmpty',
+  ),
   HISTORY_COMPACTED: possible(
     'the history of a versioned store is older than min.compaction.lag.ms',
     'A store that is restored now can lack old versions.',

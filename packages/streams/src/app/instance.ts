@@ -27,5 +27,7 @@ export interface Instance {
    * The tasks open in any thread. A task that moves between threads opens only after the previous thread has closed it.
    */
   readonly openTasks: Set<TaskId>
+  /** False until the application has first caught up, and undefined without `tracks.catch.up`. */
+  hasCaughtUp: boolean | undefined
   isPaused(): boolean
 }

@@ -80,6 +80,14 @@ export class KafkaStreams extends Queryable {
     return this.#isPaused
   }
 
+  /**
+   * With `tracksCatchUp`, true until the application has processed all of its input once since its first start or its last
+   * reset. Its stores and results are partial until then.
+   */
+  get isCatchingUp(): boolean {
+    return this.#settings.tracksCatchUp && this.#running?.instance.hasCaughtUp !== true
+  }
+
   /** The ids of the active tasks that this instance is processing. */
   get taskIds(): string[] {
     const running = this.#running?.pool.tasks.filter(({ role }) => role === 'active') ?? []
@@ -253,12 +261,16 @@ export class KafkaStreams extends Queryable {
 
   #makeView(): InstanceView {
     const stateOf = () => this.#lifecycle.state
+    const isCatchingUp = () => this.isCatchingUp
     return {
       applicationId: this.#settings.applicationId,
       topology: this.#topology,
       host: this.#settings.host,
       get state() {
         return stateOf()
+      },
+      get isCatchingUp() {
+        return isCatchingUp()
       },
       localStores: (name, onlyPartition) => this.#running?.localStores(name, onlyPartition) ?? [],
       hosts: () => this.#running?.pool.hosts ?? [],

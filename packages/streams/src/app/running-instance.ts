@@ -3,6 +3,7 @@ import { formatProcessId } from '../assignment/subscription-info.ts'
 import { StateDirectory, type StateDirectoryOptions } from '../disk/state-directory.ts'
 import type { InstanceView, LocalStore } from '../runtime/instance-view.ts'
 import type { Topology } from '../topology/topology.ts'
+import { waitForFirstCatchUp } from './catch-up.ts'
 import { connectApplication, retryUntilClosed, type StartWait } from './connection.ts'
 import { InstanceGaps } from './gaps.ts'
 import { GLOBAL_TASK_ID, GlobalStores } from './global-stores.ts'
@@ -10,6 +11,7 @@ import { checkStreamsGroupUse } from './group/group-topology.ts'
 import type { Instance } from './instance.ts'
 import { prepareTopics, reportOrphanedChangelogs } from './internal-topics.ts'
 import type { StreamsListeners } from './listeners.ts'
+import { reportNewStores } from './new-stores.ts'
 import type { AppSettings, StreamsOptions } from './settings.ts'
 import { type PoolEvents, ThreadPool } from './thread/thread-pool.ts'
 import { TopicPlanner } from './topic-plan.ts'
@@ -43,7 +45,7 @@ export class RunningInstance {
   /** The number of threads to start once the global stores are restored. */
   #threadCount = 0
   #cleanup: Timer | undefined
-  #isStopping = false
+  readonly #stopping = new AbortController()
 
   static async open(parts: RunningInstanceParts): Promise<RunningInstance> {
     const { topology, options, settings, isPaused } = parts
@@ -69,6 +71,7 @@ export class RunningInstance {
         gaps: new InstanceGaps(clock, logger, settings.taskOnGap, options),
         globalStores: new Map(),
         openTasks: new Set(),
+        hasCaughtUp: settings.tracksCatchUp ? false : undefined,
       })
     } catch (error) {
       if (options.client === undefined) await client.close()
@@ -91,7 +94,10 @@ export class RunningInstance {
     if (settings.groupProtocol === 'streams') checkStreamsGroupUse(this.instance)
     if (settings.stateCleanupDirMaxAgeMs >= 0)
       await this.instance.directory?.removeOutdatedTasks(settings.stateCleanupDirMaxAgeMs)
-    const prepare = () => client.retrying(() => prepareTopics(this.instance))
+    const prepare = async () => {
+      await client.retrying(() => reportNewStores(this.instance))
+      await client.retrying(() => prepareTopics(this.instance))
+    }
     await (settings.waitsForBrokers ? retryUntilClosed(prepare, this.#parts) : prepare())
     // It may have to wait for a broker that is down, which must not delay the start.
     reportOrphanedChangelogs(this.instance).catch((error: unknown) => {
@@ -100,6 +106,7 @@ export class RunningInstance {
     if (this.#isStopping) return
     this.#threadCount = planner.subtopologies.length === 0 ? 0 : settings.numStreamThreads
     this.#scheduleCleanup()
+    if (settings.tracksCatchUp) this.#trackCatchUp().catch(this.#parts.onFailed)
     if (![...topology.stores.values()].some(({ isGlobal }) => isGlobal)) return this.#startThreads()
     await new Promise<void>((resolve, reject) => {
       this.#globalsEnded = this.#keepGlobalStores(resolve).then(resolve, (error: unknown) => {
@@ -111,7 +118,7 @@ export class RunningInstance {
 
   async stop(options: { readonly isForGood: boolean }): Promise<void> {
     const { directory, client } = this.instance
-    this.#isStopping = true
+    this.#stopping.abort()
     this.#cleanup?.cancel()
     try {
       await this.pool.stopAll(options)
@@ -169,6 +176,17 @@ export class RunningInstance {
       )
     }
     return { topics, partitionCount: Math.max(0, maxOf(topics.map((topic) => this.#partitionCounts.get(topic)!))) }
+  }
+
+  get #isStopping(): boolean {
+    return this.#stopping.signal.aborted
+  }
+
+  async #trackCatchUp(): Promise<void> {
+    await waitForFirstCatchUp(this.instance, this.#stopping.signal)
+    if (this.#isStopping) return
+    this.instance.hasCaughtUp = true
+    this.#parts.onChange()
   }
 
   #startThreads(): void {

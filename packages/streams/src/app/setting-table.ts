@@ -140,6 +140,14 @@ export const settingTable = {
     'Whether `json()` rejects a value that JSON cannot hold, such as `NaN`, in stores and topics.',
   ),
   'waits.for.brokers': flag(false, 'Whether `start` waits without a limit until the brokers can be reached.'),
+  'stores.starting.empty': list(
+    [],
+    'The new stores that may start empty although the application has processed their input, or `*` for all. Any other one is the gap `STORE_STARTED_LATE`.',
+  ),
+  'tracks.catch.up': flag(
+    false,
+    'Whether an application is not ready, and marks the responses of its query server, until it has caught up once since its first start or its last reset.',
+  ),
   'state.dir': optionalText('The directory for state stores. The default is inside the temporary directory.'),
   'state.cleanup.delay.ms': whole(
     600_000,
@@ -224,5 +232,12 @@ export const streamsDefaults: DefaultsTables = {
       value: 2 ** 31 - 1,
       risk: 'An outage of the brokers or of a schema registry ends the application.',
     },
+    'tracks.catch.up': { value: true, risk: 'After a reset, queries get partial results without a mark.' },
+    'num.standby.replicas': { value: 1, risk: 'With 0, a store is unavailable after a crash until it is restored.' },
+    'consumer.session.timeout.ms': {
+      value: 10_000,
+      risk: 'The tasks of a crashed instance wait this long for a new owner.',
+    },
+    'consumer.heartbeat.interval.ms': { value: 1000, risk: 'An instance learns this late that another has crashed.' },
   },
 }

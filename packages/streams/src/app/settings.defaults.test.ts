@@ -3,6 +3,7 @@ import { Client, string } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'
 import { expect, it } from 'vitest'
 import { StreamsBuilder } from '../dsl/streams-builder.ts'
+import { concatenation, Scene } from '../testing/scene.ts'
 import { KafkaStreams } from './kafka-streams.ts'
 import { toAppSettings } from './settings.ts'
 
@@ -41,3 +42,22 @@ it('names the permission for transactions at the start, before any record arrive
     )
   })
 })
+
+it('lets a standby answer within 15 seconds of a crash with safe-v2', () =>
+  Scene.run(async (scene) => {
+    const options = {
+      defaults: 'safe-v2',
+      consumer: { sessionTimeoutMs: undefined, heartbeatIntervalMs: undefined },
+    } as const
+    await scene.start('one', concatenation(), options)
+    const standby = await scene.start('two', concatenation(), options)
+    await scene.write('in', 'a')
+    await scene.expectRecords('out', ['a'])
+    await scene.world.sleep(5000)
+    expect(standby.taskIds).toEqual([])
+    scene.world.node('one').restart()
+    const crashMs = scene.world.nowMs
+    await scene.until(() => standby.taskIds.length === 1)
+    // The time is virtual.
+    expect(scene.world.nowMs - crashMs).toBeLessThan(15_000)
+  }))

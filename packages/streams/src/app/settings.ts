@@ -89,6 +89,8 @@ export interface AppSettings extends ConfigOf<typeof settingTable>, Pick<Streams
   readonly producer: ProducerOptions
 }
 
+type Defaults = ReturnType<typeof defaultValues>
+
 const taskOptionNames = [...Object.keys(defaultTaskSettings), ...optionalTaskSettings]
 const otherOptionNames = [
   ...['applicationId', 'bootstrapServers', 'connection', 'client', 'consumer', 'producer'],
@@ -133,10 +135,8 @@ export function toAppSettings(options: StreamsOptions): AppSettings {
 }
 
 function parse(options: StreamsOptions): AppSettings {
-  const others = Object.entries(defaultValues(streamsDefaults, parseDefaultsName(options.defaults))).map(
-    ([name, defaultValue]) => [name, { ...settingTable[name as keyof typeof settingTable], defaultValue }],
-  )
-  const table: typeof settingTable = { ...settingTable, ...Object.fromEntries(others) }
+  const defaults = defaultValues(streamsDefaults, parseDefaultsName(options.defaults))
+  const table = withDefaults(settingTable, defaults)
   const config = parseSettings(table, options, { owner: 'streams', others: otherOptionNames })
   const isExactlyOnce = config.processingGuarantee === 'exactly_once_v2'
   const commitIntervalMs = config.commitIntervalMs ?? (isExactlyOnce ? 100 : 30_000)
@@ -167,7 +167,7 @@ function parse(options: StreamsOptions): AppSettings {
     host: parseEndpoint(config.applicationServer ?? ''),
     clientTags: new Map(Object.entries(options.clientTags ?? {})),
     topicConfig: options.topicConfig ?? {},
-    consumer: parseConsumer(options.consumer ?? {}, isExactlyOnce),
+    consumer: parseConsumer(options.consumer ?? {}, isExactlyOnce, defaults),
     producer: {
       ...producer,
       transactionTimeoutMs: Number(
@@ -177,9 +177,22 @@ function parse(options: StreamsOptions): AppSettings {
   }
 }
 
-function parseConsumer(options: ConsumerOptions, isExactlyOnce: boolean): AppSettings['consumer'] {
+/** Returns a table of settings with other default values. `prefix` comes before their names in `defaults`. */
+function withDefaults<Table extends Readonly<Record<string, object>>>(
+  table: Table,
+  defaults: Defaults,
+  prefix = '',
+): Table {
+  const entries = Object.entries(table).map(([name, setting]) => {
+    const defaultValue = defaults[prefix + name]
+    return [name, defaultValue === undefined ? setting : { ...setting, defaultValue }]
+  })
+  return Object.fromEntries(entries)
+}
+
+function parseConsumer(options: ConsumerOptions, isExactlyOnce: boolean, defaults: Defaults): AppSettings['consumer'] {
   const table: typeof consumerSettings = {
-    ...consumerSettings,
+    ...withDefaults(consumerSettings, defaults, 'consumer.'),
     'auto.offset.reset': { ...consumerSettings['auto.offset.reset'], defaultValue: 'earliest' },
     'fetch.max.wait.ms': { ...consumerSettings['fetch.max.wait.ms'], defaultValue: FETCH_MAX_WAIT_MS },
   }

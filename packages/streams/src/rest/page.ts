@@ -44,6 +44,7 @@ export function mergePages(a: Page, b: Page, { order, limit }: StoreRequest): Pa
   return { ...page, isTruncated: page.isTruncated || a.isTruncated || b.isTruncated }
 }
 
-export function pageToJson({ entries, isTruncated, isStale }: Page): string {
-  return `{"entries":[${entries.map(({ json }) => json).join(',')}],"isTruncated":${isTruncated},"isStale":${isStale}}`
+export function pageToJson({ entries, isTruncated, isStale }: Page, isCatchingUp = false): string {
+  const mark = isCatchingUp ? ',"isCatchingUp":true' : ''
+  return `{"entries":[${entries.map(({ json }) => json).join(',')}],"isTruncated":${isTruncated},"isStale":${isStale}${mark}}`
 }

@@ -134,7 +134,11 @@ export class QueryServer {
     const { router } = this.#parts
     const { authorize } = this.#options
     const page = async (call: Call) => router.read(await parseRequest(this.#storeOf(call), call, 'entries'))
-    const entries = async (call: Call) => new HttpResponse(200, pageToJson(await page(call)), 'application/json')
+    const entries = async (call: Call) => {
+      // The application may catch up while an older page is in flight.
+      const { isCatchingUp } = router.view
+      return new HttpResponse(200, pageToJson(await page(call), isCatchingUp), 'application/json')
+    }
     mountApi(http, {
       routes: [
         get('/stores', () => [...this.#stores.values()].map(({ name, kind }) => ({ name, kind }))),

@@ -34,6 +34,8 @@ export interface InstanceView {
   readonly topology: Topology
   readonly state: 'created' | 'rebalancing' | 'running' | 'stopping' | 'stopped' | 'failed'
   readonly host: HostInfo | undefined
+  /** True until the application is known to have caught up once. Its stores may then have only a part of the input. */
+  readonly isCatchingUp?: boolean
   /** `onlyPartition` leaves out the other partitions of a store that is not global. */
   localStores(name: string, onlyPartition?: number): LocalStore[]
   hosts(): readonly HostPartitions[]

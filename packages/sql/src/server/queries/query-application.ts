@@ -109,6 +109,8 @@ export function toStreamsOptions(
   return {
     'poll.ms': POLL_MS,
     ...(isPersistent && { 'group.instance.id.from.state': true, 'added.partitions.from.start': true }),
+    // The server decides which changes of a running query keep its state.
+    'stores.starting.empty': ['*'],
     ...kafka.streams,
     applicationId,
     client,

@@ -2,6 +2,7 @@ import { succeeded } from '@ottla/client'
 import { isOfReplacedTopic, partitionKey } from '@ottla/client/parts'
 import { assert, endsWithin } from '@ottla/platform'
 import type { Sensor } from '../../metrics/sensor.ts'
+import { CAUGHT_UP_KEY } from '../catch-up.ts'
 import { findExpired, purgeExpired } from '../changelog-expiry.ts'
 import { adjustCompactionLag } from '../compaction-lag.ts'
 import type { InputOffset, TaskGroup } from '../group/task-group.ts'
@@ -47,7 +48,13 @@ export class Committer {
   async commit(tasks: readonly LocalTask[], output: Output): Promise<boolean> {
     const { client, settings } = this.#instance
     const startMs = client.clock.monotonicMs()
-    for (const { task } of tasks) await task.flush()
+    for (const { task } of tasks) {
+      await task.flush()
+      if (this.#instance.hasCaughtUp && !task.processorMetadata.has(CAUGHT_UP_KEY)) {
+        task.processorMetadata.set(CAUGHT_UP_KEY, 1)
+        task.time.hasUncommitted = true
+      }
+    }
     // If the thread has written anything, it commits unchanged offsets too. The coordinator can then fence a zombie
     // thread whose only output came from a punctuation.
     const changed = tasks.filter(({ input }) => output.hasUncommitted || input!.hasUncommitted)
