@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import { ProcessFamily } from './process-family.ts'
 
 export interface ProgramResult {
   code: number
@@ -6,20 +7,25 @@ export interface ProgramResult {
   stderr: string
 }
 
-/** Runs a program to completion. Rejects if it is missing or times out, but not for a non-zero exit code. */
+/**
+ * Runs a program to completion. Rejects if it is missing or times out, but not for a non-zero exit code. On Linux, a timeout
+ * also ends the processes that the program has started.
+ */
 export function runProgram(
   file: string,
   args: readonly string[],
   options: { input?: string | Uint8Array; timeoutMs?: number; env?: NodeJS.ProcessEnv; cwd?: string } = {},
 ): Promise<ProgramResult> {
   return new Promise((resolve, reject) => {
-    const child = spawn(file, args, { cwd: options.cwd, env: options.env ?? process.env })
+    const family = new ProcessFamily()
+    const child = spawn(file, args, { cwd: options.cwd, env: { ...(options.env ?? process.env), ...family.env } })
     // The default only catches hangs, before the test's own timeout. A compiler can take minutes on a busy machine.
     const { timeoutMs = 240_000 } = options
     const stdout: Buffer[] = []
     let stderr = ''
     const timer = setTimeout(() => {
       child.kill('SIGKILL')
+      family.kill('SIGKILL')
       reject(new Error(`${file} was not done after ${timeoutMs} ms; its last output: ${lastLines(stderr, 3)}`))
     }, timeoutMs)
     child.stdout.on('data', (chunk: Buffer) => stdout.push(chunk))
