@@ -11,6 +11,8 @@ import { ToolError } from './tool-error.ts'
 const FIRST_PORT = 10_240
 const BLOCK_SIZE = 128
 const BLOCK_COUNT = 176
+/** The checks of earlier releases must use these ports, because their stored data names them. */
+const RESERVED = { first: 29_184, end: 29_696 }
 
 /** The unallocated part of the most recently claimed block. */
 let block = { next: 0, end: 0 }
@@ -47,6 +49,7 @@ async function claimBlock(): Promise<typeof block> {
   const start = randomInt(BLOCK_COUNT)
   for (let tried = 0; tried < BLOCK_COUNT; tried += 1) {
     const first = FIRST_PORT + ((start + tried) % BLOCK_COUNT) * BLOCK_SIZE
+    if (first >= RESERVED.first && first < RESERVED.end) continue
     const claim = await listen(first)
     if (claim === undefined) continue
     claim.unref()
