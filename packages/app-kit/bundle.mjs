@@ -76,6 +76,7 @@ export async function bundleApp(folderUrl, bundles) {
   const alias = findWorkspaceSources()
   const inputs = []
   const outputs = new Map()
+  const metafiles = []
   const buildBundle = async ({ format, entries, chunks = 'app', withConsolePage }) => {
     const page = withConsolePage ? await (await import(PAGE_BUNDLER.href)).bundlePage() : undefined
     const { define, ...form } = formats[format]
@@ -106,6 +107,7 @@ export async function bundleApp(folderUrl, bundles) {
       logLevel: 'warning',
     })
     for (const { path, contents } of outputFiles) outputs.set(path, contents)
+    metafiles.push(summarize(metafile, page?.inputs ?? []))
     inputs.push(
       ...Object.values(metafile.outputs).flatMap((output) => Object.keys(output.inputs)),
       ...(page?.inputs ?? []),
@@ -113,7 +115,21 @@ export async function bundleApp(folderUrl, bundles) {
   }
   await Promise.all(bundles.map(buildBundle))
   outputs.set(join(folder, 'dist', 'third-party-licenses.txt'), Buffer.from(collectLicenses(folder, inputs)))
+  outputs.set(join(folder, 'dist', 'metafiles.json'), Buffer.from(JSON.stringify(metafiles)))
   replaceFiles(outputs, join(folder, 'dist'))
+}
+
+/**
+ * Returns the part of a metafile from which the test runner learns the sources of each output. Any output may contain the
+ * `embedded` files.
+ */
+function summarize(metafile, embedded) {
+  const keepOwn = (entries) => Object.fromEntries(entries.filter(([path]) => !path.includes('node_modules/')))
+  const outputs = Object.entries(metafile.outputs).map(([name, { entryPoint, inputs }]) => [
+    name,
+    { entryPoint, inputs: keepOwn([...Object.keys(inputs), ...embedded].map((path) => [path, {}])) },
+  ])
+  return { inputs: keepOwn(Object.entries(metafile.inputs)), outputs: Object.fromEntries(outputs) }
 }
 
 /** Returns the licenses of the third-party packages among esbuild's inputs, which are relative to `folder`. */

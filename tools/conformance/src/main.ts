@@ -36,7 +36,6 @@ import { judgeQuorum } from './quorum/index.ts'
 import { judgeRegistry } from './registry/index.ts'
 import { replayRecorded } from './registry/replay.ts'
 import { replayDeadLetters } from './release/dead-letters.ts'
-import { listReleaseDifferences } from './release/differences.ts'
 import { replayRequests } from './release/requests.ts'
 import { replaySettings } from './release/settings.ts'
 import { renderCell, renderCount, renderTable } from './report.ts'
@@ -46,11 +45,10 @@ import { scenarios } from './scenarios/index.ts'
 import { addSecurityCommands } from './security/commands.ts'
 import { judgeShareGroups, type ShareOptions } from './share/index.ts'
 import { addSqlCommands } from './sql/commands.ts'
-import { type FuzzOptions, fuzzStreams } from './streams/fuzz/index.ts'
-import { type MixedOptions, runMixedApplication } from './streams/mixed.ts'
-import { replayStreams } from './streams/replay.ts'
+import type { FuzzOptions } from './streams/fuzz/index.ts'
+import type { MixedOptions } from './streams/mixed.ts'
 import { addTieredCommands } from './tiered/commands.ts'
-import { type ReplayOptions, replayTools } from './tools/replay-tools.ts'
+import type { ReplayOptions } from './tools/replay-tools.ts'
 import { judgeZooKeeper } from './zookeeper/index.ts'
 
 interface BrokerChoice {
@@ -152,6 +150,7 @@ export async function main(argv: readonly string[]): Promise<number> {
       'list the APIs, errors, records, feature levels and settings in which it differs; needs Java and Maven',
     )
     .action(async (version: string) => {
+      const { listReleaseDifferences } = await import('./release/differences.ts')
       exitCode = (await listReleaseDifferences(version)) ? 0 : 1
     })
 
@@ -206,6 +205,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     )
     .option('--in-process', 'call the tools in this process if possible, which is much faster')
     .action(async (folder: string, options: ReplayOptions) => {
+      const { replayTools } = await import('./tools/replay-tools.ts')
       exitCode = (await replayTools(fromHere(folder), options)) ? 0 : 1
     })
 
@@ -361,6 +361,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .description('run recorded Kafka Streams programs and compare every record')
     .action(async (folder: string, { only, verbose }: { only?: string; verbose?: boolean }) => {
       const tell = (line: string) => process.stdout.write(`${line}\n`)
+      const { replayStreams } = await import('./streams/replay.ts')
       exitCode = (await replayStreams(fromHere(folder), { only, isVerbose: verbose, tell })) ? 0 : 1
     })
 
@@ -372,6 +373,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--kafka-version <version>', "the version of Kafka's Streams library", '4.4.0')
     .description("run random programs in Kafka's TopologyTestDriver and in Ottla's, and compare every record")
     .action(async (options: FuzzOptions) => {
+      const { fuzzStreams } = await import('./streams/fuzz/index.ts')
       exitCode = (await fuzzStreams(options, (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
@@ -382,7 +384,10 @@ export async function main(argv: readonly string[]): Promise<number> {
     .addOption(new Option('--broker <name>', 'which broker to start').choices(['ottla', 'kafka']).default('ottla'))
     .option('--watermarks', 'turn on task.time.alignment in the TypeScript instances')
     .description("run one Streams application on Java and TypeScript instances that take over each other's state")
-    .action((options: MixedOptions) => runMixedApplication(options, (line) => process.stdout.write(`${line}\n`)))
+    .action(async (options: MixedOptions) => {
+      const { runMixedApplication } = await import('./streams/mixed.ts')
+      await runMixedApplication(options, (line) => process.stdout.write(`${line}\n`))
+    })
 
   program
     .command('list')

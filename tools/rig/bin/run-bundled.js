@@ -5,18 +5,23 @@
  * rebuilt only if an input is newer. npm packages stay external and are imported by absolute path, because the tool may
  * be unable to resolve the dependencies of a bundled package.
  */
-import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
-import { dirname, isAbsolute, join } from 'node:path'
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { basename, delimiter, dirname, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
+
+const DAY_MS = 24 * 3_600_000
 
 /**
  * @param {string} toolFolder the folder that holds the tool's src/
  * @param {string} entry the module to run, relative to that folder; it must export `main(argv): Promise<number>`
+ * @param {{ splits?: boolean }} options `splits` puts lazily imported modules into chunks, so a command loads only its own code
  */
-export async function runBundled(toolFolder, entry) {
+export async function runBundled(toolFolder, entry, { splits = false } = {}) {
   const bundle = join(toolFolder, 'dist', `${entry.replace(/^src\//, '').replace(/\.ts$/, '')}.bundle.js`)
   const list = `${bundle}.inputs.json`
-  if (isStale(bundle, list)) await makeBundle(toolFolder, entry, bundle, list)
+  // The test runner builds some tools before its tests start.
+  const isBuilt = process.env.OTTLA_TEST_BUILT?.split(delimiter).includes(toolFolder)
+  if (!isBuilt && isStale(bundle, list)) await makeBundle(toolFolder, entry, bundle, list, splits)
   process.setSourceMapsEnabled(true)
   const { main } = await import(pathToFileURL(bundle).href)
   try {
@@ -38,17 +43,20 @@ function isStale(bundle, list) {
   return inputs.some((file) => (modifiedAt(file) ?? Number.POSITIVE_INFINITY) > made)
 }
 
+/** A file that is moved back from a backup has an old modification time, but a new change time. */
 function modifiedAt(file) {
-  return statSync(file, { throwIfNoEntry: false })?.mtimeMs
+  return statSync(file, { throwIfNoEntry: false })?.ctimeMs
 }
 
-async function makeBundle(toolFolder, entry, bundle, list) {
+async function makeBundle(toolFolder, entry, bundle, list, splits) {
   const esbuild = await import('esbuild').catch((cause) => {
     throw new Error('esbuild is not installed: run `npm test` or `pnpm install` in this workspace first', { cause })
   })
   const result = await esbuild.build({
-    entryPoints: [join(toolFolder, entry)],
-    outfile: bundle,
+    entryPoints: { [basename(bundle, '.js')]: join(toolFolder, entry) },
+    outdir: dirname(bundle),
+    splitting: splits,
+    chunkNames: 'chunks/[name]-[hash]',
     absWorkingDir: toolFolder,
     bundle: true,
     platform: 'node',
@@ -65,9 +73,17 @@ async function makeBundle(toolFolder, entry, bundle, list) {
   })
   const inputs = Object.keys(result.metafile.inputs).map((file) => (isAbsolute(file) ? file : join(toolFolder, file)))
   inputs.push(import.meta.filename)
-  mkdirSync(join(toolFolder, 'dist'), { recursive: true })
+  const chunks = join(dirname(bundle), 'chunks')
+  mkdirSync(splits ? chunks : dirname(bundle), { recursive: true })
+  for (const { path, contents } of result.outputFiles) if (path !== bundle) replaceFile(path, contents)
+  // A run that started before this build may still need its chunks.
+  for (const name of splits ? readdirSync(chunks) : []) {
+    if (modifiedAt(join(chunks, name)) < Date.now() - DAY_MS) rmSync(join(chunks, name), { force: true })
+  }
+  // The test runner learns the sources of each output from this file.
+  replaceFile(join(toolFolder, 'dist', 'metafiles.json'), JSON.stringify([result.metafile]))
   replaceFile(list, JSON.stringify(inputs))
-  replaceFile(bundle, result.outputFiles[0].contents)
+  replaceFile(bundle, result.outputFiles.find(({ path }) => path === bundle).contents)
 }
 
 /** Replaces a file atomically, because another run of the tool may be reading it. */
