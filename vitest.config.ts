@@ -81,7 +81,6 @@ export default defineConfig({
     },
     execArgv: SHORT_RUN_NODE_FLAGS,
     setupFiles: ['tools/workspace/src/compare-bytes.ts', 'tools/workspace/src/allow-thread-listeners.ts'],
-    pool: 'forks',
     // Share processes between test files, because starting one and loading the broker takes longer than most files.
     isolate: false,
     // Use all cores, one more than vitest's default, because the slowest files mostly wait for child processes.

@@ -5,6 +5,11 @@ on:
     - cron: "23 2 * * *"
   workflow_dispatch:
   workflow_call:
+    inputs:
+      all:
+        description: Also run the steps that have passed with the same inputs
+        type: boolean
+        default: true
 
 permissions:
   contents: read
@@ -38,6 +43,7 @@ jobs:
     timeout-minutes: 60
     env:
       SUITE: ${{ matrix.suite }}
+      REUSE: ${{ inputs.all && '--all' || '--continue' }}
     steps:
       - uses: actions/checkout@v4
         with:
@@ -47,8 +53,21 @@ jobs:
         with:
           node-version: 24
       - uses: mamba-org/setup-micromamba@v2
+      - uses: actions/cache/restore@v4
+        with:
+          path: ${{ runner.temp }}/test-results
+          key: test-results/${{ matrix.suite }}/${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: test-results/${{ matrix.suite }}/
       # .ci/install installs Debian's packages only as root.
-      - run: sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" npm run test:release -- "$SUITE" --base-image "$BASE_IMAGE"
+      - run: >-
+          sudo env "PATH=$PATH" "RUSTUP_HOME=$HOME/.rustup" "OTTLA_TEST_STORE=$RUNNER_TEMP/test-results"
+          npm run test:release -- "$SUITE" "$REUSE" --base-image "$BASE_IMAGE"
+      # A failure removes the step's earlier passes, so the store is saved after a failure too.
+      - uses: actions/cache/save@v4
+        if: always()
+        with:
+          path: ${{ runner.temp }}/test-results
+          key: test-results/${{ matrix.suite }}/${{ github.run_id }}-${{ github.run_attempt }}
 
   # The release tier only replays the modules' steps. This job runs the modules themselves.
   testcontainers:

@@ -16,18 +16,21 @@ process.env.DO_NOT_TRACK = '1'
 process.env.NX_DAEMON = 'false'
 // tsc and esbuild, which many tests and checks run, are Go programs. This makes them collect garbage less often.
 process.env.GOGC ??= '400'
+// A run inside another run checks the builds itself.
+delete process.env.OTTLA_TEST_BUILT
 
 const args = process.argv.slice(2)
 if (['--help', '-h'].includes(args[0])) {
-  console.log(`npm test                       run the checks, and the quick tests of what has changed
-npm test -- --all              run the checks, and all quick tests
+  console.log(`npm test                       run the checks, and the quick tests whose inputs have changed
+npm test -- --all              run the checks, and all quick tests; the default if CI is set
+npm test -- --continue         reuse results even if CI is set
 npm test -- PATH [-t TITLE]    run the matching tests of any tier; takes vitest's options
 npm run test:all -- --help     list the suites of the second tier
 npm run test:release -- --help list the suites of the release tier`)
   process.exit(0)
 }
 await install()
-if (args.length > 0 && !['--second-tier', '--release', '--all'].includes(args[0])) {
+if (args.length > 0 && !['--second-tier', '--release', '--all', '--continue'].includes(args[0])) {
   await bundleProgram()
   process.exit(await run(bin('vitest'), ['run', ...args]))
 }

@@ -157,6 +157,8 @@ export async function prepareProgram({ needsOnlyBroker = false } = {}) {
 
 /** Bundles the `ottla` CLI if its sources have changed. */
 export async function bundleProgram(bundle = WHOLE_PROGRAM) {
+  // The test runner has built it, and all its tests must run the same build.
+  if (process.env.OTTLA_TEST_BUILT?.split(delimiter).includes(root)) return
   const stamp = sourceStamp()
   if (isUpToDate(bundle, stamp)) return
   const code = await showProgress('Building ottla', () =>
@@ -196,7 +198,7 @@ function isUpToDate({ name, output }, stamp) {
 
 /** Returns a stamp of the names, sizes and modification times of the CLI's inputs and the lock file. */
 function sourceStamp() {
-  const bundlers = [join('apps', 'cli', 'build.mjs'), join('packages', 'app-kit', 'bundle.mjs')]
+  const bundlers = ['apps/cli/build.mjs', 'packages/app-kit/bundle.mjs', 'packages/console-page/bundle.mjs']
   const files = ['pnpm-lock.yaml', ...bundlers, ...memberFiles('package.json')]
   for (const group of ['packages', 'apps']) {
     for (const member of folders(join(root, group))) walk(join(group, member, 'src'), files)

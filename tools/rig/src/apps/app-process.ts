@@ -1,5 +1,5 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
-import { join } from 'node:path'
+import { delimiter, join } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
 import { adopt, lastLines, runProgram } from '../child-program.ts'
 import { ToolError } from '../tool-error.ts'
@@ -83,6 +83,8 @@ export class AppProcess {
 /** Compiles a workspace package and its dependencies, for programs that run without a bundler. */
 export async function compile(member: string): Promise<void> {
   const root = workspaceFolder()
+  // The test runner has compiled everything.
+  if (process.env.OTTLA_TEST_BUILT?.split(delimiter).includes(root)) return
   const tsc = join(root, 'node_modules/.bin/tsc')
   const { code, stdout } = await runProgram(tsc, ['-b', join(root, member)], { timeoutMs: 600_000 })
   if (code !== 0) throw new ToolError(`${member} does not compile:\n${lastLines(stdout.toString(), 10)}`)

@@ -4,15 +4,17 @@ import { parseArgs } from 'node:util'
 import { releaseSuites } from './release-suites.ts'
 import { suites } from './suites.ts'
 
-const USAGE = `usage: npm run test:all -- [SUITE...] [--short] [--outside DIR]
+const USAGE = `usage: npm run test:all -- [SUITE...] [--short] [--all] [--outside DIR]
 
-With --short, it leaves out the tests with the tag 'long', as CI does.
+With --short, it leaves out the tests with the tag 'long', as CI does. With --all, it also runs the files that have passed
+with the same inputs.
 
 ${suites.map(({ name, description }) => `  ${name.padEnd(12)} ${description}`).join('\n')}`
 
-const RELEASE_USAGE = `usage: npm run test:release -- [SUITE...] [--continue] [--outside DIR] [--base-image IMAGE] [--list]
+const RELEASE_USAGE = `usage: npm run test:release -- [SUITE...] [--all] [--outside DIR] [--base-image IMAGE] [--list]
 
-With --continue, it leaves out the steps that have passed since a file last changed. --list only prints the suites that would run.
+It leaves out the steps that have passed with the same inputs, unless you add --all. --continue names this default.
+--list only prints the suites.
 
 ${releaseSuites.map(({ name, steps, needs }) => [needs ? `${name} (needs --${needs})` : name, ...steps].join('\n    ')).join('\n')}`
 
@@ -51,7 +53,9 @@ export function readOptions(args: string[]): Options | number {
 function parseOptions(args: string[]) {
   const { values, positionals } = parseArgs({ args, options: FLAGS, allowPositionals: true })
   if (values.short && !values['second-tier']) throw new Error('Only npm run test:all takes --short.')
-  const releaseFlag = ['continue', 'base-image', 'list'].find((flag) => flag in values)
+  if (values.all && values.continue)
+    throw new Error('--all runs everything again, so it cannot be combined with --continue.')
+  const releaseFlag = ['base-image', 'list'].find((flag) => flag in values)
   if (releaseFlag && !values.release) throw new Error(`Only npm run test:release takes --${releaseFlag}.`)
   const hasNames = positionals.length > 0
   if (hasNames && !values['second-tier'] && !values.release)

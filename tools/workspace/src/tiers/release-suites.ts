@@ -3,10 +3,19 @@ import { suites } from './suites.ts'
 /** A part of `npm run test:release`. Split a suite before it needs 30 minutes on two cores. */
 export interface ReleaseSuite {
   readonly name: string
-  /** Shell commands that run in the root, one after the other. */
+  /** Shell commands that run in the root, one after the other. `$SEED` is a new seed, which is stored with the result. */
   readonly steps: readonly string[]
   /** The option without which the suite cannot run. Its steps get the value as `$INPUT`. */
   readonly needs?: 'outside' | 'base-image'
+  /**
+   * Replaces the trace of the steps. `own` is for another run of this runner, which keeps results by itself, and gets its flag as
+   * `$REUSE`. `code` stands for all files outside `docs/`, and is for programs that cannot run with a trace.
+   */
+  readonly inputs?: 'own' | 'code'
+  /** Suites with the same lock never run at once. */
+  readonly lock?: string
+  /** A rough time, by which the suite starts early on a machine that has not measured it yet. */
+  readonly minutes?: number
 }
 
 const commandsOf =
@@ -18,6 +27,9 @@ const endToEnd = commandsOf('end-to-end')
 const sim = commandsOf('sim')
 
 const TEST = 'node tools/workspace/test.mjs'
+/** These use all cores, or pack the workspace, which writes into its packages. */
+const ALONE = { lock: 'workspace' }
+const NESTED = { ...ALONE, inputs: 'own', minutes: 10 } as const
 const RECORDINGS = 'tools/conformance/recordings'
 
 /** Returns the suites in which nodes of a Kafka version and of Ottla form one cluster. */
@@ -25,10 +37,12 @@ function listMixedSuites(version: string): ReleaseSuite[] {
   const quorums = [0, 1, 2, 3].map((count) => ({
     name: `quorum-${version}-${count}`,
     steps: conformance(`quorum --only '${count} kafka ${version}'`),
+    minutes: 5,
   }))
   const clusters = [1, 2].map((count) => ({
     name: `mixed-${version}-${count}`,
     steps: conformance(`cluster --only '${count} kafka ${version}'`),
+    minutes: 5,
   }))
   const migrations = ['by reassignment', 'in place'].map((way) => ({
     name: `migrate-${version}-${way.replace(' ', '-')}`,
@@ -41,22 +55,24 @@ function listMixedSuites(version: string): ReleaseSuite[] {
 export const releaseSuites: readonly ReleaseSuite[] = [
   ...[20, 22, 24, 26].map((major) => ({
     name: `node-${major}`,
-    steps: [`npm exec --yes --package=node@${major} -- ${TEST} --all`],
+    steps: [`npm exec --yes --package=node@${major} -- ${TEST} $REUSE`],
+    ...NESTED,
   })),
   ...suites.map(
     ({ name }): ReleaseSuite =>
       name === 'outside'
-        ? { name, steps: [`${TEST} --second-tier outside --outside "$INPUT"`], needs: 'outside' }
-        : { name, steps: [`${TEST} --second-tier ${name}`] },
+        ? { name, steps: [`${TEST} --second-tier outside --outside "$INPUT" $REUSE`], needs: 'outside', ...NESTED }
+        : { name, steps: [`${TEST} --second-tier ${name} $REUSE`], ...NESTED },
   ),
   ...['8.4', '9.6'].map((version) => ({
     name: `postgresql-18-mysql-${version}`,
     steps: [
-      `OTTLA_MYSQLD= OTTLA_POSTGRES_BIN= OTTLA_MYSQL_VERSION=${version} OTTLA_POSTGRES_VERSION=18 bash -c '. .ci/install && ${TEST} --second-tier databases'`,
+      `OTTLA_MYSQLD= OTTLA_POSTGRES_BIN= OTTLA_MYSQL_VERSION=${version} OTTLA_POSTGRES_VERSION=18 bash -c '. .ci/install && ${TEST} --second-tier databases $REUSE'`,
     ],
+    ...NESTED,
   })),
-  { name: 'sweep', steps: sim('sweep --for 20m') },
-  { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$RANDOM"') },
+  { name: 'sweep', steps: sim('sweep --for 20m --from "$SEED"'), ...ALONE, minutes: 20 },
+  { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$SEED"'), minutes: 15 },
   { name: 'disks', steps: endToEnd('full-disk', 'lost-disk', 'rot') },
   { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos') },
   {
@@ -69,13 +85,16 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   ...['service', 'replica', 'live-view', 'archive', 'cluster'].map((job) => ({
     name: `job-${job}`,
     steps: endToEnd(`jobs ${job} --packed`),
+    ...ALONE,
+    minutes: 15,
   })),
-  { name: 'job-service-kafka', steps: endToEnd('jobs service --kafka 4.4.0') },
+  { name: 'job-service-kafka', steps: endToEnd('jobs service --kafka 4.4.0'), minutes: 15 },
   // When the only broker restarts, Kafka 4.3 and 4.4 can drop a transaction's marker (KAFKA-20734), which stalls a query.
-  { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0') },
-  { name: 'upgrade-brokers', steps: endToEnd('upgrade') },
+  { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0'), minutes: 15 },
+  { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', minutes: 10 },
   {
     name: 'upgrade-services',
+    lock: 'old builds',
     steps: endToEnd(
       'upgrade-platform',
       'upgrade-platform --from 0.3.0',
@@ -87,10 +106,15 @@ export const releaseSuites: readonly ReleaseSuite[] = [
       'sql-upgrade 0.5.0',
     ),
   },
-  { name: 'platforms', steps: ['node tools/workspace/try-platform.mjs here macos wine arm64'] },
-  { name: 'deploy', steps: endToEnd('deploy', 'compose-files tools/end-to-end/compose-files') },
-  { name: 'images', steps: endToEnd('build-images --base "$INPUT"', 'deploy --images'), needs: 'base-image' },
-  { name: 'soak', steps: endToEnd('soak --minutes 20') },
+  {
+    name: 'platforms',
+    steps: ['node tools/workspace/try-platform.mjs here macos wine arm64'],
+    ...ALONE,
+    inputs: 'code',
+  },
+  { name: 'deploy', steps: endToEnd('deploy', 'compose-files tools/end-to-end/compose-files'), ...ALONE },
+  { name: 'images', steps: endToEnd('build-images --base "$INPUT"', 'deploy --images'), needs: 'base-image', ...ALONE },
+  { name: 'soak', steps: endToEnd('soak --minutes 20'), minutes: 20 },
   {
     name: 'recordings',
     steps: conformance(
@@ -104,6 +128,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   { name: 'clients-java', steps: conformance('clients --client java', 'secure-clients', 'share') },
   {
     name: 'clients-other',
+    ...ALONE,
     steps: [
       ...conformance('registry', 'http', 'sql-clients'),
       'node examples/test-broker/run.mjs',
@@ -125,7 +150,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   {
     name: 'kafka-streams',
     steps: conformance(
-      'streams-fuzz --seeds "$((first = RANDOM * 1000))-$((first + 999))"',
+      'streams-fuzz --seeds "$SEED-$((SEED + 999))"',
       'streams-mixed',
       'streams-mixed --protocol streams',
     ),

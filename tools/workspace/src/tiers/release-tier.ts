@@ -1,68 +1,163 @@
-import { createHash } from 'node:crypto'
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { execFileSync } from 'node:child_process'
+import { randomInt } from 'node:crypto'
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { availableParallelism, constants } from 'node:os'
 import { join } from 'node:path'
-import { hashFiles } from './file-hashes.ts'
+import { runStep } from './release-step.ts'
 import type { ReleaseSuite } from './release-suites.ts'
-import type { Workspace } from './workspace.ts'
+import { formatSummary, Results } from './results.ts'
+import type { ResultStore } from './reuse/result-store.ts'
+import { Trace } from './reuse/trace.ts'
+import { Scheduler } from './scheduler.ts'
 
 export interface ReleaseRun {
+  readonly root: string
   readonly suites: readonly ReleaseSuite[]
-  /** Whether to leave out the steps that have already passed with the same files. */
-  readonly continue?: boolean
+  readonly store: ResultStore
+  /** Leaves out the steps that have passed with the same inputs. Results are stored either way. */
+  readonly reuses: boolean
+  readonly failedSteps: readonly string[]
   readonly outside?: string | undefined
   readonly 'base-image'?: string
+  readonly timeoutMs?: number
+  readonly print: (line: string) => void
 }
 
 /** This only catches a hang, so it allows for a busy machine. */
-const STEP_TIMEOUT = '90m'
+const STEP_TIMEOUT_MS = 90 * 60_000
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
+/** The estimate for a step that has never run on this machine, unless its suite has one. */
+const USUAL_STEP_SECONDS = 120
+const LINES_SHOWN = 100
 
-/** Runs every step of the suites, also after a failure, and returns the exit code. */
-export async function runReleaseTier(
-  run: ReleaseRun,
-  workspace: Pick<Workspace, 'root' | 'stateFolder' | 'failedSteps' | 'run' | 'isInterrupted'>,
-  print: (line: string) => void,
-): Promise<number> {
-  const files = hashFiles(workspace.root)
-  if (files === undefined) {
+/** Runs `.ci/install`, and returns the environment in which the tests find its servers. */
+export function installServers(root: string): NodeJS.ProcessEnv {
+  const script = '. .ci/install >&2; exec "$0" --print "JSON.stringify(process.env)"'
+  const options = { cwd: root, encoding: 'utf8' } as const
+  return JSON.parse(
+    execFileSync('bash', ['-c', script, process.execPath], { ...options, stdio: ['ignore', 'pipe', 'inherit'] }),
+  )
+}
+
+/** Runs every step of the suites, also after a failure, and returns the exit code. The longest suites start first. */
+export async function runReleaseTier(run: ReleaseRun): Promise<number> {
+  const { store, print } = run
+  if (store.inputs.files.size === 0) {
     print('The release tier needs a git clone, because it builds earlier releases from the history.')
     return 2
   }
-  const state = createHash('sha1').update(process.version).update(JSON.stringify(files)).digest('hex')
-  const journal = join(workspace.stateFolder, `release-${state}.jsonl`)
-  mkdirSync(workspace.stateFolder, { recursive: true })
-  const earlier = run.continue && existsSync(journal) ? readFileSync(journal, 'utf8').split('\n') : []
+  const interruption = new AbortController()
+  const interrupt = (signal: NodeJS.Signals) => interruption.abort(signal)
+  for (const signal of SIGNALS) process.on(signal, interrupt)
+  // A step starts several servers, which need a while before their load shows.
+  const cores = availableParallelism()
+  const scheduler = new Scheduler({ min: Math.ceil(cores / 4), max: cores + 1, periodMs: 20_000 })
 
+  const results = new Results()
   const summary: string[] = []
-  const failures = [...workspace.failedSteps]
-  let [passed, skipped] = [0, 0]
-  for (const { name, steps, needs } of run.suites) {
-    const input = needs === undefined ? '' : run[needs]
-    if (input === undefined) {
-      summary.push(`not run  ${name}: no --${needs} was given`)
-      skipped += steps.length
-      continue
+  const runSuite = async (suite: ReleaseSuite) => {
+    const [startedMs, ofSuite] = [performance.now(), new Results()]
+    for (const command of suite.steps) {
+      if (!interruption.signal.aborted) await runOrReuse(run, suite, command, ofSuite, interruption.signal)
     }
-    const [startedMs, failedBefore] = [performance.now(), failures.length]
-    for (const step of steps) {
-      const entry = (hasPassed: boolean) => JSON.stringify({ step, input, hasPassed })
-      const isDone = earlier.lastIndexOf(entry(true)) > earlier.lastIndexOf(entry(false))
-      print(`== ${name}: ${step}${isDone ? ' (passed earlier)' : ''}`)
-      // `timeout` passes a signal on to all processes of the step. With CI set, a check that cannot run fails.
-      const script = `. .ci/install && exec timeout --verbose --kill-after=1m ${STEP_TIMEOUT} env ${step} </dev/null`
-      const env = { ...process.env, CI: 'true', INPUT: input, INIT_CWD: workspace.root, OTTLA_TEST_ALL: '' }
-      const code = isDone ? 0 : await workspace.run('bash', ['-c', script], { cwd: workspace.root, env })
-      if (workspace.isInterrupted(code)) {
-        print('Interrupted. Add --continue to the same command to run the remaining steps.')
-        return code
-      }
-      appendFileSync(journal, `${entry(code === 0)}\n`)
-      if (code === 0) passed++
-      else failures.push(`${name}: ${step} (exit code ${code})`)
-    }
+    results.add(ofSuite)
     const minutes = ((performance.now() - startedMs) / 60_000).toFixed(1)
-    summary.push(`${failures.length > failedBefore ? 'FAILED' : 'ok'}  ${name} (${minutes} min)`)
+    summary.push(`${ofSuite.failures.length > 0 ? 'FAILED' : 'ok'}  ${suite.name} (${minutes} min)`)
   }
-  for (const line of [...summary, ...failures.map((failure) => `failed: ${failure}`)]) print(line)
-  print(`${passed} passed, ${failures.length} failed, ${skipped} skipped`)
-  return failures.length > 0 ? 1 : 0
+  const secondsOf = ({ steps, minutes }: ReleaseSuite) => {
+    const estimate = minutes === undefined ? USUAL_STEP_SECONDS : (minutes * 60) / steps.length
+    return steps.reduce((sum, name) => sum + (store.readSeconds({ name, variant: '' }) ?? estimate), 0)
+  }
+  const running: Promise<void>[] = []
+  for (const suite of run.suites.toSorted((one, other) => secondsOf(other) - secondsOf(one))) {
+    if (suite.needs === undefined || run[suite.needs] !== undefined) {
+      running.push(scheduler.run(() => runSuite(suite), suite.lock))
+    } else {
+      summary.push(`not run  ${suite.name}: no --${suite.needs} was given`)
+      results.skips.push(...suite.steps)
+    }
+  }
+  try {
+    await Promise.all(running)
+  } finally {
+    scheduler.close()
+    for (const signal of SIGNALS) process.off(signal, interrupt)
+  }
+  if (interruption.signal.aborted) {
+    for (const failure of results.failures) print(`failed: ${failure}`)
+    print('Interrupted. The same command, without --all, runs the steps that have not passed.')
+    return 128 + constants.signals[interruption.signal.reason as NodeJS.Signals]
+  }
+  for (const line of [...summary, formatSummary([results], run.failedSteps, store.unstored)]) print(line)
+  return run.failedSteps.length + results.failures.length > 0 ? 1 : 0
+}
+
+async function runOrReuse(
+  run: ReleaseRun,
+  suite: ReleaseSuite,
+  command: string,
+  results: Results,
+  signal: AbortSignal,
+) {
+  const { root, store, print } = run
+  const title = `${suite.name}: ${command}`
+  const input = suite.needs === undefined ? '' : run[suite.needs]!
+  const step = { name: command, variant: input }
+  const pass = run.reuses && suite.inputs !== 'own' ? store.find(step) : undefined
+  if (pass !== undefined) {
+    results.reused++
+    return print(`reused  ${title}${pass.seeds?.length ? ` (${pass.seeds.join('; ')})` : ''}`)
+  }
+
+  const seed = String(randomInt(1_000_000_000))
+  const seeds = command.includes('SEED') ? [`SEED=${seed}`] : []
+  const logs = join(root, 'node_modules/.cache/ottla/release-logs')
+  const log = join(logs, `${suite.name}-${suite.steps.indexOf(command) + 1}.log`)
+  mkdirSync(logs, { recursive: true })
+  writeFileSync(log, '')
+  print(`== ${[title, ...seeds].join(', with ')}`)
+  // The output of suites that run at once would be mixed.
+  const showsOutput = run.suites.length === 1
+  const trace = suite.inputs === undefined && store.obstacle === undefined ? new Trace(root) : undefined
+  const REUSE = run.reuses ? '--continue' : '--all'
+  const env = { ...process.env, INPUT: input, SEED: seed, REUSE, INIT_CWD: root, OTTLA_TEST_ALL: '' }
+  const startedMs = performance.now()
+  const failure = await runStep(command, {
+    cwd: root,
+    env: trace?.addTo(env) ?? env,
+    timeoutMs: run.timeoutMs ?? STEP_TIMEOUT_MS,
+    signal,
+    onOutput(chunk) {
+      appendFileSync(log, chunk)
+      if (showsOutput) process.stdout.write(chunk)
+    },
+  })
+  const traced = trace?.takeLines().flatMap((line) => store.inputs.fromTrace(line))
+  trace?.remove()
+  if (signal.aborted) return
+
+  store.writeSeconds({ name: command, variant: '' }, (performance.now() - startedMs) / 1000)
+  const lines = readFileSync(log, 'utf8').trimEnd().split('\n')
+  const retries = lines.filter((line) => line.startsWith('retried: ')).map((line) => line.slice('retried: '.length))
+  results.retries.push(...retries)
+  if (failure !== undefined || retries.length > 0) store.forget(step)
+  if (failure !== undefined) {
+    results.failures.push(`${title} (${[failure, ...seeds].join(', ')})`)
+    return print(
+      [...(showsOutput ? [] : lines.slice(-LINES_SHOWN)), `FAILED  ${title} (${failure}); see ${log}`].join('\n'),
+    )
+  }
+  print(`ok  ${title}`)
+  results.passed++
+  if (suite.inputs === 'own' || retries.length > 0) return
+  // A trace without a file of the workspace is that of a program which it cannot see into.
+  const known =
+    suite.inputs === 'code' ? ['code', 'system'] : traced?.some((one) => one.startsWith('file ')) ? traced : undefined
+  const printedSeeds = lines.filter((line) => /\bseeds?\b.*\d/i.test(line)).slice(0, 1)
+  store.add(step, {
+    inputs: known ?? ['unknown it is not traced'],
+    count: 1,
+    seeds: seeds.length > 0 ? seeds : printedSeeds,
+  })
+  store.flush()
 }

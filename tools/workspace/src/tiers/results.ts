@@ -4,6 +4,8 @@ import { skipIsExpected } from './expected-skips.ts'
 /** The outcome of the tests of a package or a suite. */
 export class Results {
   passed = 0
+  /** The tests that did not run, because they have passed with the same inputs. */
+  reused = 0
   /** The time of the files, added up over all workers. */
   seconds = 0
   /** One line for each failed test. */
@@ -12,6 +14,20 @@ export class Results {
   readonly skips: string[] = []
   /** One line for each time that a test ran again. */
   readonly retries: string[] = []
+  #hasUnexpectedSkip = false
+
+  /** Whether another run with the same inputs can be expected to pass. A skipped test may only lack a server for now. */
+  get isRepeatable(): boolean {
+    return this.failures.length === 0 && this.retries.length === 0 && !this.#hasUnexpectedSkip
+  }
+
+  add(other: Results): void {
+    this.passed += other.passed
+    this.reused += other.reused
+    this.seconds += other.seconds
+    for (const list of ['failures', 'skips', 'retries'] as const) this[list].push(...other[list])
+    this.#hasUnexpectedSkip ||= other.#hasUnexpectedSkip
+  }
 
   /** Adds some tests of a file. If `rejectsSkips` is set, a skip that `expected-skips.ts` does not list is a failure. */
   addFile(module: TestModule, tests: readonly TestCase[], rejectsSkips: boolean): void {
@@ -33,6 +49,7 @@ export class Results {
       this.retries.push(...retries.map(({ message }) => `${place}: ${shorten(message)}`))
       if (test.diagnostic()?.retryCount) this.retries.push(`${place}: retried by vitest`)
 
+      if (result.state === 'skipped' && !skipIsExpected(place, result.note)) this.#hasUnexpectedSkip = true
       if (result.state === 'passed') this.passed++
       else if (result.state === 'failed') this.addFailure(place, result.errors[0])
       else if (result.state === 'pending') this.failures.push(`${place}: did not finish`)
@@ -49,33 +66,38 @@ export class Results {
   }
 }
 
-/** The part of `Results` that is saved between runs. */
-export type Outcome = Pick<Results, 'passed' | 'seconds' | 'failures' | 'skips' | 'retries'>
-
-export function formatOutcome(name: string, { passed, seconds, failures, skips }: Outcome): string {
-  const counts = `${passed} passed${failures.length > 0 ? `, ${failures.length} failed` : ''}`
+export function formatOutcome(name: string, { passed, reused, seconds, failures, skips }: Results): string {
+  const counts = `${passed} passed${failures.length > 0 ? `, ${failures.length} failed` : ''}${reused > 0 ? `, ${reused} reused` : ''}`
   const reasons = [...new Set(skips)].map(
     (line) => `      skipped ${skips.filter((one) => one === line).length} in ${line}`,
   )
   const title = `${failures.length > 0 ? 'FAILED' : 'ok'}  ${name}: ${counts} (${seconds.toFixed(0)} s)`
-  return [title, ...failures.slice(0, FAILURES_SHOWN).map((line) => `      ${line}`), ...reasons].join('\n')
+  return [title, ...reasons].join('\n')
 }
 
 /**
  * Returns the closing lines of a run, because CI services often keep only the end of a long log. A failed step counts as
  * one failure, so that the last line never looks better than the run was.
  */
-export function formatSummary(outcomes: readonly Outcome[], failedSteps: readonly string[]): string {
+export function formatSummary(
+  outcomes: readonly Results[],
+  failedSteps: readonly string[],
+  unstored: readonly string[] = [],
+): string {
   const failures = [...failedSteps, ...outcomes.flatMap((outcome) => outcome.failures)]
   const passed = outcomes.reduce((sum, outcome) => sum + outcome.passed, 0)
+  const reused = outcomes.reduce((sum, outcome) => sum + outcome.reused, 0)
   return [
+    ...unstored.slice(0, UNSTORED_SHOWN).map((line) => `not stored: ${line}`),
     ...outcomes.flatMap(({ retries }) => retries).map((line) => `retried: ${line}`),
     ...failures.slice(0, FAILURES_SHOWN).map((line) => `failed: ${line}`),
+    ...(reused > 0 ? [`${reused} reused from earlier runs with the same inputs`] : []),
     `${passed} passed, ${failures.length} failed, ${outcomes.flatMap(({ skips }) => skips).length} skipped`,
   ].join('\n')
 }
 
 const FAILURES_SHOWN = 30
+const UNSTORED_SHOWN = 10
 
 function shorten(message: string): string {
   return message.replace(/\s+/g, ' ').slice(0, 300)

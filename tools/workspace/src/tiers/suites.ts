@@ -6,14 +6,10 @@ export interface Suite {
   readonly needs?: 'outside'
 }
 
-/**
- * The suites start in this order. Those that compute in the workers come before `browser`, because Playwright leaves an
- * `AsyncLocalStorage` enabled, which slows every later promise.
- */
+/** After the long files, the suites start in this order. The last has short files, which keep all cores busy to the end. */
 export const suites: readonly Suite[] = [
   { name: 'release', description: 'Tests of the release tier; runs only if it is named' },
   { name: 'sim', description: 'The simulator, with every seed' },
-  { name: 'slow', description: 'The costly tests of the packages and apps' },
   { name: 'manual', description: 'Every page of the manual, and the examples in TSDoc' },
   { name: 'packaging', description: 'Installation from packages, and a rehearsal of a release' },
   { name: 'outside', description: 'Recordings that are not in this repository; needs --outside DIR', needs: 'outside' },
@@ -28,11 +24,23 @@ export const suites: readonly Suite[] = [
   },
   { name: 'browser', description: 'The console and the documentation site in Chromium' },
   { name: 'end-to-end', description: 'Real processes under kills, full disks and upgrades; the deployment files' },
+  { name: 'slow', description: 'The costly tests of the packages and apps' },
 ]
+
+/** Rough times of the longest files, by which they start first on a machine that has not measured them yet. */
+export const SECONDS_OF_LONG_FILES: Readonly<Record<string, number>> = {
+  'tools/workspace/src/apps.test.ts': 60,
+  'tools/workspace/src/readme-examples.test.ts': 600,
+  'tools/conformance/src/clients.test.ts': 500,
+  'tools/conformance/src/recordings.test.ts': 300,
+  'tools/conformance/src/debezium/replay-task.test.ts': 300,
+  'tools/end-to-end/src/jobs/years/index.test.ts': 300,
+  'tools/end-to-end/src/procedures/procedures.test.ts': 200,
+}
 
 export const LONG = {
   name: 'long',
-  description: 'Tests of a suite that CI leaves out, so that it ends within 30 minutes',
+  description: 'Tests of a suite that CI leaves out, so that it ends within 45 minutes',
 }
 
 /** Returns the suite of a test with these tags, or undefined if it is in the first tier. The outermost tag decides. */

@@ -1,34 +1,12 @@
 // @module-tag tools
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
-import { workspaceFolder } from '@ottla/rig'
 import { expect, it, onTestFinished, vi } from 'vitest'
-import { formatSummary } from './results.ts'
-import { LONG, suites } from './suites.ts'
-import { runTests, type TestRun } from './test-runner.ts'
+import type { TestRun } from './test-runner.ts'
+import { TemporaryClone } from './testing/temporary-clone.ts'
 
 /** Runs the given test files in a temporary workspace, and returns the closing lines. */
 async function summarize(files: Record<string, string>, run: Partial<TestRun>): Promise<string[]> {
-  const root = mkdtempSync(join(tmpdir(), 'ottla-tiers-'))
-  // The inner vitest sets the exit code of this process if one of its tests fails.
-  const { exitCode } = process
-  onTestFinished(() => {
-    process.exitCode = exitCode
-    rmSync(root, { recursive: true })
-  })
-  mkdirSync(join(root, 'node_modules'))
-  symlinkSync(join(workspaceFolder(), 'node_modules/vitest'), join(root, 'node_modules/vitest'))
-  const config = { test: { globals: true, tags: [...suites, LONG].map(({ name }) => ({ name })) } }
-  for (const [file, text] of Object.entries({
-    ...files,
-    'vitest.config.mjs': `export default ${JSON.stringify(config)}`,
-  })) {
-    mkdirSync(dirname(join(root, file)), { recursive: true })
-    writeFileSync(join(root, file), text)
-  }
-  const results = await runTests({ root, rejectsSkips: false, reporters: [], print: () => {}, ...run })
-  return formatSummary([...results.values()], []).split('\n')
+  using clone = new TemporaryClone(files)
+  return await clone.runTests(run)
 }
 
 /** Written in two parts, because vitest would apply a whole tag to this file. */
@@ -48,7 +26,7 @@ it('runs every test in exactly one tier and suite, wherever its file is', async 
     (await summarize(files, { rejectsSkips: true, ...run }))
       .slice(0, -1)
       .map((line) => / > (\w+).*: ran$/.exec(line)?.[1])
-  expect(await titles({ members: [...members, 'tools/sim'] })).toEqual(['plain', 'untagged'])
+  expect((await titles({ members: [...members, 'tools/sim'] })).sort()).toEqual(['plain', 'untagged'])
   expect((await titles({ suites: ['slow'] })).sort()).toEqual(['costly', 'file'])
   expect((await titles({ suites: ['databases', 'sim'] })).sort()).toEqual(['seed', 'server'])
 })

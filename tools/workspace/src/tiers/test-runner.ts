@@ -2,9 +2,21 @@ import { readFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { relative, sep } from 'node:path'
 import { Writable } from 'node:stream'
-import { BaseSequencer, createVitest, type TestModule, type TestSpecification } from 'vitest/node'
+import { ProcessFamily } from '@ottla/rig'
+import {
+  BaseSequencer,
+  createVitest,
+  MinimalReporter,
+  type PoolOptions,
+  type TestModule,
+  type TestSpecification,
+  type Vitest,
+} from 'vitest/node'
 import { formatOutcome, Results } from './results.ts'
-import { findSuite, LONG, readTags, suites } from './suites.ts'
+import type { ResultStore, Step } from './reuse/result-store.ts'
+import { Scheduler } from './scheduler.ts'
+import { findSuite, LONG, readTags, SECONDS_OF_LONG_FILES, suites } from './suites.ts'
+import { TracedWorker, type WorkerContext } from './traced-worker.ts'
 
 export interface TestRun {
   readonly root: string
@@ -14,34 +26,93 @@ export interface TestRun {
   readonly suites?: readonly string[]
   /** Leaves out the tests of these suites that have the tag `long`. */
   readonly omitsLong?: boolean
+  /** The directory of the suite `outside`. */
+  readonly outside?: string | undefined
+  readonly store: ResultStore
+  /** Leaves out the files that have passed with the same inputs. Results are stored either way. */
+  readonly reuses: boolean
   readonly rejectsSkips: boolean
   /** Fails the run if a test prints a log line or a process warning. */
   readonly rejectsOutput?: boolean
-  /** The reporters that print the details of failures. */
-  readonly reporters?: readonly string[]
+  /** Leaves out vitest's report with the details of failures. */
+  readonly isQuiet?: boolean
   readonly print: (line: string) => void
+}
+
+interface TestFile extends Step {
+  /** The packages or suites that have tests in this file. */
+  readonly groups: readonly string[]
+  readonly specification: TestSpecification
+  startedMs?: number
+  worker?: TracedWorker
+  results?: Results
 }
 
 /**
  * Runs tests in one vitest, whose workers load each module only once. Returns the results by package or suite, and prints
- * each when its last file has finished.
+ * each when its last file has finished. Each file that passes is stored at once, so an interrupted run loses little.
  */
 export async function runTests(run: TestRun): Promise<Map<string, Results>> {
-  const groups = [...(run.members ?? []), ...(run.suites ?? [])]
-  const results = new Map(groups.map((group) => [group, new Results()]))
-  /** The groups that have tests in each file that has not finished. */
-  const unfinished = new Map<string, string[]>()
-
-  const onTestModuleEnd = (module: TestModule) => {
-    const file = module.relativeModuleId
-    const ofFile = unfinished.get(file) ?? []
-    unfinished.delete(file)
-    for (const group of ofFile) {
-      const tests = [...module.children.allTests()].filter(({ tags }) => findGroup(run, file, tags) === group)
-      results.get(group)!.addFile(module, tests, run.rejectsSkips)
-      if (![...unfinished.values()].flat().includes(group)) run.print(formatOutcome(group, results.get(group)!))
+  const { root, store, print } = run
+  const results = new Map([...(run.members ?? []), ...(run.suites ?? [])].map((group) => [group, new Results()]))
+  const others = new Results()
+  const files = new Map<string, TestFile>()
+  const unfinished = new Set<TestFile>()
+  const workers: TracedWorker[] = []
+  /** The workers in which something has failed outside a test. Any of their files may be the cause. */
+  const suspects = new Set<TracedWorker>()
+  const suspect = (some: readonly TracedWorker[]) => {
+    for (const worker of some) {
+      suspects.add(worker)
+      for (const name of worker.files) store.forget(files.get(name)!)
     }
   }
+
+  const onTestModuleEnd = (module: TestModule) => {
+    const file = files.get(module.relativeModuleId)!
+    unfinished.delete(file)
+    file.results = new Results()
+    for (const group of file.groups) {
+      const tests = [...module.children.allTests()].filter(({ tags }) => findGroup(run, file.name, tags) === group)
+      const ofGroup = new Results()
+      ofGroup.addFile(module, tests, run.rejectsSkips)
+      if (group === file.groups[0]) ofGroup.failures.push(...findLostTags(module))
+      for (const failure of ofGroup.failures) print(`FAILED  ${failure}`)
+      for (const sum of [file.results, results.get(group)!]) sum.add(ofGroup)
+      if (![...unfinished].some(({ groups }) => groups.includes(group)))
+        print(formatOutcome(group, results.get(group)!))
+    }
+    if (!file.results.isRepeatable) store.forget(file)
+  }
+  const onUnhandledError = (error: { message?: string; VITEST_TEST_PATH?: string }) => {
+    const file = files.get(toName(root, error.VITEST_TEST_PATH ?? root))
+    print(`FAILED  an unhandled error${file ? ` during ${file.name}` : ''}: ${error.message}`)
+    suspect(file?.worker ? [file.worker] : workers)
+  }
+
+  // Tests also wait for sockets and other processes, above all in the second tier.
+  const min = availableParallelism() + (run.suites === undefined ? 1 : 2)
+  const max = min + (run.suites === undefined ? 0 : 2)
+  const family = new ProcessFamily()
+  const context: WorkerContext = {
+    root,
+    inputs: store.obstacle === undefined ? store.inputs : undefined,
+    scheduler: new Scheduler({ min, max, periodMs: 5000 }),
+    env: family.env,
+    onFileStart: (name, worker) => Object.assign(files.get(name)!, { worker, startedMs: performance.now() }),
+    onFileEnd(name, inputs) {
+      const file = files.get(name)!
+      store.writeSeconds(file, (performance.now() - file.startedMs!) / 1000)
+      if (!file.results?.isRepeatable || suspects.has(file.worker!)) return
+      const outside = file.groups.includes('outside') && run.outside !== undefined ? [`outside ${run.outside}`] : []
+      store.add(file, { inputs: [...inputs, ...outside], count: file.results.passed })
+    },
+  }
+  const createPoolWorker = (options: PoolOptions) => {
+    workers.push(new TracedWorker(options, context))
+    return workers.at(-1)!
+  }
+
   // Ottla's loggers write to the file descriptor, so only this process can see all that a worker prints.
   let printed = ''
   const stderr = new Writable({
@@ -52,45 +123,50 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     },
   })
   const config = {
-    root: run.root,
+    root,
     watch: false,
-    // More than the cores, because tests also wait for sockets and other processes, above all in the second tier.
-    maxWorkers: availableParallelism() + (run.suites === undefined ? 1 : 2),
-    reporters: [...(run.reporters ?? ['minimal']), { onTestModuleEnd }],
+    maxWorkers: max,
+    pool: { name: 'traced', createPoolWorker },
+    reporters: [...(run.isQuiet ? [] : [new FailureReporter()]), { onTestModuleEnd }],
     sequence: { sequencer: InGivenOrder },
+    onUnhandledError,
   }
-  const vitest = await createVitest('test', config, {}, run.rejectsOutput ? { stderr } : {})
+  // Vitest exits at once after a signal.
+  const cleanUp = () => {
+    process.off('exit', cleanUp)
+    context.scheduler.close()
+    family.kill('SIGKILL')
+    if (printed.match(STRAY_LINE)) suspect(workers)
+    store.flush()
+    for (const worker of workers) worker.removeTrace()
+  }
+  process.on('exit', cleanUp)
+  let vitest: Vitest | undefined
   try {
+    vitest = await createVitest('test', config, {}, run.rejectsOutput ? { stderr } : {})
+    if (vitest.config.pool !== 'traced')
+      throw new Error("Remove `pool` from vitest's settings, because the runner has its own.")
     await vitest.standalone()
-    const specifications: [order: number, TestSpecification][] = []
-    for (const { moduleId, project } of await vitest.globTestSpecifications()) {
-      const file = relative(run.root, moduleId).replaceAll(sep, '/')
-      const tags = readTags(readFileSync(moduleId, 'utf8'))
-      const possible = [[], ...tags.ofTests.map((tag) => [tag])].map((own) =>
-        findGroup(run, file, [...tags.ofFile, ...own]),
-      )
-      const ofFile = groups.filter((group) => possible.includes(group))
-      if (ofFile.length === 0) continue
-      unfinished.set(file, ofFile)
-      const filter = ofFile.map((group) => findSuite([group]) ?? FIRST_TIER).join(' || ')
-      const options = { testTagsFilter: [filter, ...(run.omitsLong ? [`!${LONG.name}`] : [])] }
-      specifications.push([
-        file === SMOKE_TEST ? -1 : groups.indexOf(ofFile[0]!),
-        project.createSpecification(moduleId, options),
-      ])
+    for (const file of await listFiles(run, vitest, [...results.keys()])) {
+      const pass = run.reuses ? store.find(file) : undefined
+      if (pass === undefined) unfinished.add(file)
+      else results.get(file.groups[0]!)!.reused += pass.count
+      files.set(file.name, file)
     }
-    specifications.sort(([one, a], [other, b]) => one - other || a.moduleId.localeCompare(b.moduleId))
-    if (specifications.length === 0) return results
+    if (unfinished.size === 0) return results
 
-    const { testModules, unhandledErrors } = await vitest.runTestSpecifications(specifications.map(([, one]) => one))
-    const others = new Results()
+    const specifications = [...unfinished].map(({ specification }) => specification)
+    const { unhandledErrors } = await vitest.runTestSpecifications(specifications)
     for (const error of unhandledErrors) others.addFailure('an unhandled error', error as Error)
-    for (const file of unfinished.keys()) others.failures.push(`${file}: did not finish`)
-    for (const module of testModules) others.failures.push(...findLostTags(module))
+    for (const file of unfinished) {
+      others.failures.push(`${file.name}: did not finish`)
+      store.forget(file)
+    }
     for (const line of printed.match(STRAY_LINE) ?? []) others.addFailure('a test printed', { message: line })
-    return others.failures.length > 0 ? results.set(OUTSIDE_TESTS, others) : results
+    return others.failures.length > 0 ? results.set('outside of tests', others) : results
   } finally {
-    await vitest.close()
+    await vitest?.close()
+    cleanUp()
   }
 }
 
@@ -103,11 +179,34 @@ const STRAY_LINE =
 
 const FIRST_TIER = `(${suites.map(({ name }) => `!${name}`).join(' && ')})`
 
-/** This is the longest file of the first tier, so it starts first. */
-const SMOKE_TEST = 'tools/workspace/src/apps.test.ts'
+/** Shorter files keep their order, because the files of a package need the same modules. */
+const LONG_FILE_SECONDS = 20
 
-/** The key of the failures that belong to no package or suite. */
-export const OUTSIDE_TESTS = 'outside of tests'
+/** Lists the files that may have tests for the run: the long ones first, and then the others by group and name. */
+async function listFiles(run: TestRun, vitest: Vitest, allGroups: readonly string[]): Promise<TestFile[]> {
+  const files: (TestFile & { seconds: number })[] = []
+  for (const { moduleId, project } of await vitest.globTestSpecifications()) {
+    const name = toName(run.root, moduleId)
+    const tags = readTags(readFileSync(moduleId, 'utf8'))
+    const possible = [[], ...tags.ofTests.map((tag) => [tag])].map((own) =>
+      findGroup(run, name, [...tags.ofFile, ...own]),
+    )
+    const groups = allGroups.filter((group) => possible.includes(group))
+    if (groups.length === 0) continue
+    const filter = groups.map((group) => findSuite([group]) ?? FIRST_TIER).join(' || ')
+    const testTagsFilter = [filter, ...(run.omitsLong ? [`!${LONG.name}`] : [])]
+    const step = { name, variant: testTagsFilter.join() }
+    const seconds = run.store.readSeconds(step) ?? SECONDS_OF_LONG_FILES[name] ?? 0
+    const specification = project.createSpecification(moduleId, { testTagsFilter })
+    files.push({ ...step, groups, specification, seconds: seconds < LONG_FILE_SECONDS ? 0 : seconds })
+  }
+  const rank = ({ groups }: TestFile) => allGroups.indexOf(groups[0]!)
+  return files.sort((a, b) => b.seconds - a.seconds || rank(a) - rank(b) || a.name.localeCompare(b.name))
+}
+
+function toName(root: string, path: string): string {
+  return relative(root, path).replaceAll(sep, '/')
+}
 
 /** Returns the suite of a test, or its package if it is in the first tier. Returns undefined if the run omits it. */
 function findGroup(run: TestRun, file: string, tags: readonly string[]): string | undefined {
@@ -125,6 +224,11 @@ function findLostTags(module: TestModule): string[] {
       (tag) =>
         `${module.relativeModuleId}: write the tag in this file as { tags: '${tag}' }, or no tier runs its tests`,
     )
+}
+
+/** Prints only the details of failures. Vitest's totals would count the tests of other tiers as skipped. */
+class FailureReporter extends MinimalReporter {
+  override reportTestSummary(): void {}
 }
 
 class InGivenOrder extends BaseSequencer {

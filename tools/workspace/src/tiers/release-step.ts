@@ -1,0 +1,66 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
+import { constants, tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { ProcessFamily } from '@ottla/rig'
+
+export interface StepOptions {
+  readonly cwd: string
+  readonly env: NodeJS.ProcessEnv
+  readonly timeoutMs: number
+  /** Ends the step early. */
+  readonly signal: AbortSignal
+  onOutput(chunk: Buffer): void
+}
+
+/** The time that a step gets to clean up after SIGTERM. */
+const GRACE_MS = 30_000
+
+/**
+ * Runs a shell command with a temporary directory of its own, and returns the reason if it fails. However it ends, no
+ * process that it started is left.
+ */
+export async function runStep(command: string, options: StepOptions): Promise<string | undefined> {
+  const family = new ProcessFamily()
+  // The name is short because the path of a Unix socket is limited. Database servers run as another user.
+  const folder = mkdtempSync(join(tmpdir(), 'step-'))
+  chmodSync(folder, 0o1777)
+  const child = spawn('bash', ['-c', command], {
+    cwd: options.cwd,
+    env: { ...options.env, ...family.env, TMPDIR: folder },
+    stdio: ['ignore', 'pipe', 'pipe'],
+    detached: true,
+  })
+  for (const stream of [child.stdout, child.stderr]) stream.on('data', options.onOutput)
+  const closed = new Promise((resolve) => child.once('close', resolve))
+
+  let reason: string | undefined
+  const kill = () => family.kill('SIGKILL', child.pid)
+  const timers = [setTimeout(() => end(`not done after ${options.timeoutMs / 60_000} minutes`), options.timeoutMs)]
+  const end = (why: string) => {
+    reason ??= why
+    family.kill('SIGTERM', child.pid)
+    timers.push(setTimeout(kill, GRACE_MS))
+  }
+  const interrupt = () => end('interrupted')
+  options.signal.addEventListener('abort', interrupt)
+  process.on('exit', kill)
+  try {
+    const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals]
+    kill()
+    // A process that has escaped may keep the pipes open.
+    await Promise.race([closed, new Promise((resolve) => timers.push(setTimeout(resolve, GRACE_MS)))])
+    return reason ?? (code === 0 ? undefined : `exit code ${code ?? 128 + constants.signals[signal]}`)
+  } finally {
+    for (const timer of timers) clearTimeout(timer)
+    for (const stream of [child.stdout, child.stderr]) stream.destroy()
+    options.signal.removeEventListener('abort', interrupt)
+    process.off('exit', kill)
+    try {
+      rmSync(folder, { recursive: true, force: true, maxRetries: 5 })
+    } catch (error) {
+      options.onOutput(Buffer.from(`${folder} could not be removed: ${(error as Error).message}\n`))
+    }
+  }
+}

@@ -1,0 +1,37 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { Scheduler } from './scheduler.ts'
+
+beforeEach(() => void vi.useFakeTimers())
+afterEach(() => void vi.useRealTimers())
+
+function start(jobs: string[], limits: { min: number; max: number }) {
+  const state = { hasRoom: false, running: new Map<string, () => void>() }
+  const scheduler = new Scheduler({ ...limits, periodMs: 1000 }, () => state.hasRoom)
+  for (const job of jobs) {
+    const work = () => new Promise<void>((resolve) => state.running.set(job, resolve))
+    void scheduler.run(work, job.split(':')[1]).then(() => state.running.delete(job))
+  }
+  const after = async (periods: number) => {
+    await vi.advanceTimersByTimeAsync(periods * 1000)
+    return [...state.running.keys()]
+  }
+  return { state, after }
+}
+
+it('starts a further job in each period in which a core is idle, up to its limit', async () => {
+  const { state, after } = start(['a', 'b', 'c', 'd', 'e'], { min: 1, max: 3 })
+  expect(await after(5)).toEqual(['a'])
+  state.hasRoom = true
+  expect(await after(1)).toEqual(['a', 'b'])
+  expect(await after(5)).toEqual(['a', 'b', 'c'])
+  state.hasRoom = false
+  for (const finish of state.running.values()) finish()
+  expect(await after(5)).toEqual(['d'])
+})
+
+it('lets other jobs pass one whose lock is held', async () => {
+  const { state, after } = start(['a:x', 'b:x', 'c'], { min: 3, max: 3 })
+  expect(await after(1)).toEqual(['a:x', 'c'])
+  state.running.get('a:x')!()
+  expect(await after(0)).toEqual(['c', 'b:x'])
+})

@@ -1,0 +1,80 @@
+import { cpus, freemem } from 'node:os'
+
+export interface Limits {
+  /** This many jobs always run. */
+  readonly min: number
+  readonly max: number
+  /** The period over which the load is measured. It must cover the start of a job. */
+  readonly periodMs: number
+}
+
+interface Job {
+  readonly lock: string | undefined
+  start(): void
+}
+
+/** A server that has just started uses little memory, so much must be left. */
+const FREE_BYTES_MIN = 3 * 2 ** 30
+const IDLE_CORES_MIN = 0.75
+
+/**
+ * Starts jobs in the order of their arrival. While the running jobs mostly wait, and so leave a core idle, it starts further
+ * ones. It measures the load, so no list has to say which jobs wait.
+ */
+export class Scheduler {
+  readonly #limits: Limits
+  readonly #waiting: Job[] = []
+  readonly #running = new Set<Job>()
+  readonly #timer: NodeJS.Timeout
+
+  /** `hasRoom` says whether the machine could have run another job since its last call. */
+  constructor(limits: Limits, hasRoom = watchLoad()) {
+    this.#limits = limits
+    this.#timer = setInterval(() => {
+      if (hasRoom() && this.#running.size < limits.max) this.#startNext()
+    }, limits.periodMs)
+  }
+
+  /** Runs the work when its turn has come. Jobs with the same lock never run at once. */
+  async run<T>(work: () => Promise<T>, lock?: string): Promise<T> {
+    const job = await new Promise<Job>((resolve) => {
+      const queued: Job = { lock, start: () => resolve(queued) }
+      this.#waiting.push(queued)
+      this.#fill()
+    })
+    try {
+      return await work()
+    } finally {
+      this.#running.delete(job)
+      this.#fill()
+    }
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+  }
+
+  #fill(): void {
+    if (this.#running.size < this.#limits.min && this.#startNext()) this.#fill()
+  }
+
+  #startNext(): boolean {
+    const held = [...this.#running].map(({ lock }) => lock)
+    const index = this.#waiting.findIndex(({ lock }) => lock === undefined || !held.includes(lock))
+    if (index < 0) return false
+    const job = this.#waiting.splice(index, 1)[0]!
+    this.#running.add(job)
+    job.start()
+    return true
+  }
+}
+
+function watchLoad(): () => boolean {
+  const measure = () => ({ atMs: performance.now(), idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0) })
+  let last = measure()
+  return () => {
+    const before = last
+    last = measure()
+    return (last.idleMs - before.idleMs) / (last.atMs - before.atMs) >= IDLE_CORES_MIN && freemem() >= FREE_BYTES_MIN
+  }
+}
