@@ -5,14 +5,16 @@ import type {
   Connection,
   ConnectionOptions,
   Cursor,
+  KeyColumn,
   ListedTable,
   SqlRow,
   Statement,
   TableName,
 } from '../sql/database.ts'
-import { type FailureKind, messageOf, SqlError } from '../sql/sql-error.ts'
+import { type FailureKind, ignoreRejection, messageOf, SqlError } from '../sql/sql-error.ts'
 import { type TlsMode, tlsModeOf } from '../sql/tls-options.ts'
 import { cellReader, columnOf } from './mysql-columns.ts'
+import { selectSoleKey } from './mysql-sole-key.ts'
 import { backQuoted, mysqlLiteral } from './mysql-text.ts'
 import { mysqlTransport } from './mysql-tls.ts'
 
@@ -142,6 +144,12 @@ export class MysqlConnection implements Connection {
       if ((error as SqlError).kind === 'other') return false
       throw error
     }
+  }
+
+  async findSoleKey(table: TableName): Promise<KeyColumn[] | undefined> {
+    const result = await this.#query(selectSoleKey(table)).catch(ignoreRejection)
+    if (!result?.rows.length) return undefined
+    return result.rows.map(([name, isExact]) => ({ name: String(name), isExactText: String(isExact) === '1' }))
   }
 
   /** Opens a cursor. The server streams the whole result, so the socket is paused while enough rows are buffered. */

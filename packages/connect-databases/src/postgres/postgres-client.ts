@@ -84,6 +84,21 @@ export class PostgresClient {
     }
   }
 
+  /** Runs `COPY ... FROM STDIN`. */
+  async copy(text: string, input: string): Promise<void> {
+    const { default: pg } = await import('pg')
+    if (this.#failure !== undefined) throw postgresError(this.#failure)
+    await new Promise<void>((resolve, reject) => {
+      const query = new pg.Query(text, (error) => (error ? reject(postgresError(error)) : resolve()))
+      // The driver calls this method of a query when the server is ready for the rows.
+      const handleCopyInResponse = (connection: { sendCopyFromChunk(chunk: Buffer): void; endCopyFrom(): void }) => {
+        connection.sendCopyFromChunk(Buffer.from(input))
+        connection.endCopyFrom()
+      }
+      this.driver.query(Object.assign(query, { handleCopyInResponse }))
+    })
+  }
+
   async rows(text: string, values?: readonly SqlValue[]): Promise<TextRow[]> {
     return (await this.query(text, values)).rows
   }

@@ -7,12 +7,13 @@ import type {
   Connection,
   ConnectionOptions,
   Cursor,
+  KeyColumn,
   ListedTable,
   SqlRow,
   Statement,
   TableName,
 } from '../sql/database.ts'
-import { SqlError } from '../sql/sql-error.ts'
+import { ignoreRejection, SqlError } from '../sql/sql-error.ts'
 import { doubleQuoted } from '../sql/standard-sql.ts'
 import { keyNumbersOf } from './key-columns.ts'
 import { type CatalogColumn, numericLimits, PostgresCatalog, type PostgresType } from './postgres-catalog.ts'
@@ -31,6 +32,15 @@ const DECLARED_TYPES = `SELECT attname, format_type(atttypid, atttypmod) FROM pg
 const REQUIRED_COLUMNS = `SELECT attname FROM pg_attribute
   WHERE attrelid = to_regclass($1) AND attnum > 0 AND attnotnull AND NOT atthasdef AND attidentity = ''
     AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = attrelid AND indisprimary AND attnum = ANY (${keyNumbersOf('pg_index')}))`
+
+const SOLE_KEY = `SELECT attname, atttypid IN (25, 1043) AND NOT EXISTS (SELECT FROM pg_collation o
+    WHERE (o.oid = attcollation OR o.oid = ANY (indcollation::oid[])) AND to_jsonb(o)->>'collisdeterministic' = 'false')
+  FROM pg_class c JOIN pg_index i ON indrelid = c.oid AND indisunique AND indexprs IS NULL AND indpred IS NULL
+  JOIN pg_attribute ON attrelid = c.oid AND attnum = ANY (${keyNumbersOf('i')})
+  WHERE c.oid = to_regclass($1) AND relkind = 'r' AND NOT (relhasrules OR relhassubclass OR relrowsecurity)
+    AND NOT EXISTS (SELECT FROM pg_index o WHERE indrelid = c.oid AND (indisunique OR indisexclusion) AND o.indexrelid <> i.indexrelid)
+    AND NOT EXISTS (SELECT FROM pg_trigger WHERE tgrelid = c.oid AND NOT tgisinternal)
+    AND NOT EXISTS (SELECT FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f')`
 
 /**
  * The maximum number of prepared statements per connection. Each one holds memory in the server until the connection
@@ -127,6 +137,11 @@ export class PostgresConnection implements Connection {
     )
   }
 
+  async findSoleKey(table: TableName): Promise<KeyColumn[] | undefined> {
+    const rows = await this.#lookUp(SOLE_KEY, quoteName(table)).catch(ignoreRejection)
+    return rows?.length ? rows.map(([name, isExact]) => ({ name: name!, isExactText: isExact === 't' })) : undefined
+  }
+
   async openCursor(sql: string): Promise<Cursor> {
     await this.#client.query(`BEGIN${this.#isolation}; ${this.#settings}`)
     // The cursor is read to the end, so ask the planner to optimize for all rows.
@@ -169,7 +184,8 @@ export class PostgresConnection implements Connection {
     return this.#atomically(() => this.#client.rows(sql, [value]))
   }
 
-  async #run({ sql, values, onNoRows }: Statement): Promise<void> {
+  async #run({ sql, values, input, onNoRows }: Statement): Promise<void> {
+    if (input !== undefined) return this.#client.copy(sql, input)
     const { rowCount } = await this.#client.query(sql, values, values && this.#preparedName(sql))
     if (rowCount === 0) onNoRows?.()
   }

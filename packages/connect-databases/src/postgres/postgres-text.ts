@@ -1,6 +1,6 @@
-/** PostgreSQL's text formats for arrays and bytea. */
+/** PostgreSQL's text formats for arrays, bytea and COPY. */
 import { DataError } from '@ottla/connect'
-import type { SqlValue } from '../sql/database.ts'
+import type { SqlRow, SqlValue } from '../sql/database.ts'
 import { hexOf } from '../sql/standard-sql.ts'
 
 /**
@@ -47,4 +47,27 @@ export function parseBytes(text: string): Buffer {
 
 export function formatBytes(bytes: Uint8Array): string {
   return `\\x${hexOf(bytes)}`
+}
+
+const COPY_SPECIAL = /[\\\t\n\r]/
+const COPY_ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\t': '\\t', '\n': '\\n', '\r': '\\r' }
+
+/** Formats rows in the text format of COPY. */
+export function formatCopyRows(rows: readonly SqlRow[]): string {
+  let input = ''
+  for (const row of rows) {
+    for (let index = 0; index < row.length; index += 1) {
+      if (index > 0) input += '\t'
+      input += formatCopyCell(row[index]!)
+    }
+    input += '\n'
+  }
+  return input
+}
+
+function formatCopyCell(value: SqlValue): string {
+  if (typeof value === 'string')
+    return COPY_SPECIAL.test(value) ? value.replace(/[\\\t\n\r]/g, (one) => COPY_ESCAPES[one]!) : value
+  if (value === null) return '\\N'
+  return value instanceof Uint8Array ? `\\${formatBytes(value)}` : String(value)
 }

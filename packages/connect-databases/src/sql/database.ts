@@ -46,6 +46,12 @@ export interface Column extends ColumnType {
   readonly isAutoIncrement: boolean
 }
 
+export interface KeyColumn {
+  readonly name: string
+  /** Whether the column holds strings that are equal only if they have the same characters. */
+  readonly isExactText: boolean
+}
+
 export interface TableName {
   /** PostgreSQL's schema or MySQL's database. Without one, the connection's default applies. */
   readonly schema?: string
@@ -63,6 +69,8 @@ export interface ListedTable extends TableName {
 export interface Statement {
   readonly sql: string
   readonly values?: readonly SqlValue[]
+  /** The input of PostgreSQL's `COPY ... FROM STDIN`. */
+  readonly input?: string
   /** Called if the statement matches no row. */
   readonly onNoRows?: () => void
 }
@@ -95,6 +103,11 @@ export interface Connection {
   planNullableColumns(table: TableName): Promise<Map<string, string>>
   /** Whether no unique index can match rows with these columns. Only a database that accepts such an upsert implements this. */
   lacksUniqueIndex?(table: TableName, columns: readonly Column[]): Promise<boolean>
+  /**
+   * Returns the columns of a table's only unique index, if nothing else depends on the order of its changes. It returns
+   * undefined for a table with a trigger, a rule or a foreign key, and if the user cannot find that out.
+   */
+  findSoleKey?(table: TableName): Promise<KeyColumn[] | undefined>
   /** Returns the function that gives the names of one table the same case, if the database ignores their case. */
   findCaseFolding?(): Promise<((name: string) => string) | undefined>
   openCursor(sql: string): Promise<Cursor>

@@ -77,3 +77,9 @@ export function retryAfterSchemaChange(error: unknown): never {
   if (!(error instanceof SqlError && UNKNOWN_NAME.test(error.code ?? ''))) throw error
   throw new SqlError(`a table changed during its snapshot: ${error.message}`, { kind: 'transient', code: error.code })
 }
+
+/** For an optional query of the catalog, which a user may lack the privileges for, and a compatible server the tables. */
+export function ignoreRejection(error: unknown): undefined {
+  if (error instanceof SqlError && error.failureClass === 'permanent') return undefined
+  throw error
+}

@@ -7,6 +7,7 @@ import type {
   Connection,
   ConnectionOptions,
   Cursor,
+  KeyColumn,
   ListedTable,
   SqlRow,
   SqlValue,
@@ -39,6 +40,12 @@ const BUSY_RETRY_MS = 20
 const PREPARED_MAX = 16
 const TABLES = `SELECT name, upper(type) FROM sqlite_master
   WHERE type IN ('table', 'view') AND substr(name, 1, 7) <> 'sqlite_' ORDER BY 1`
+const SOLE_KEY = `SELECT c.name, upper(c.type) = 'TEXT' AND t.sql NOT LIKE '%COLLATE%'
+  FROM sqlite_master t, pragma_table_info(t.name) c WHERE t.name = ? COLLATE NOCASE AND t.type = 'table' AND c.pk > 0
+    AND NOT EXISTS (SELECT 1 FROM pragma_foreign_key_list(t.name))
+    AND NOT EXISTS (SELECT 1 FROM pragma_index_list(t.name) WHERE "unique" AND origin <> 'pk')
+    AND NOT EXISTS (SELECT 1 FROM sqlite_master WHERE type = 'trigger' AND tbl_name = t.name COLLATE NOCASE)`
+
 const REQUIRED_COLUMNS = `SELECT name, type FROM pragma_table_info(?) WHERE "notnull" AND NOT pk AND dflt_value IS NULL`
 
 export class SqliteConnection implements Connection {
@@ -116,6 +123,13 @@ export class SqliteConnection implements Connection {
       return rows.map(decodeStrings)
     }
     return { columns, read }
+  }
+
+  async findSoleKey({ name }: TableName): Promise<KeyColumn[] | undefined> {
+    const rows = await this.#retryWhileBusy(() => this.#rows(SOLE_KEY, [name]))
+    return rows.length === 0
+      ? undefined
+      : rows.map(([column, isExact]) => ({ name: String(column), isExactText: Boolean(isExact) }))
   }
 
   async findCaseFolding() {

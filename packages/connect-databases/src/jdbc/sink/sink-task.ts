@@ -24,6 +24,7 @@ import { type Column, qualifiedName, type SqlValue, type TableName } from '../..
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import { KeyCheck } from './key-check.ts'
+import { reduceRows } from './reduction.ts'
 import { type RowPlan, RowPlanner } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
 import type { SinkVariant } from './sink-variant.ts'
@@ -180,23 +181,37 @@ export class JdbcSinkTask implements SinkTask {
     const copies = this.#copies
     /** The plan of the row that is being converted. */
     let plan: RowPlan | undefined
-    const buffer = (into: typeof tables, record: SinkRecord, row: SinkRecord, existing?: TableName) => {
+    const buffer = (into: typeof tables, record: SinkRecord, row: SinkRecord, existing?: TableName, isNew = false) => {
       const convert = (base: RowPlan | undefined) => {
         plan = base?.planFor(row)
         if (plan === undefined) return
         const name = qualifiedName(plan.table)
         if (!into.has(name)) into.set(name, [])
-        into.get(name)!.push({ record, plan, values: plan.rowOf(row) })
+        into.get(name)!.push({ record, plan, values: plan.rowOf(row), isNew })
         plan = undefined
       }
       const known = this.#knownPlan(row)
       return known ? convert(known) : this.#newPlan(row, existing).then(convert)
     }
-    const route = (record: SinkRecord, row: SinkRecord, { kind }: Change, { read, table, mustExist }: TargetCopy) => {
-      if (read?.mode === 'swap') return buffer(tables, record, { ...row, topic: workTopicOf(row) }, table.work)
-      const pending = buffer(tables, record, row, mustExist ? table.name : undefined)
+    const route = (
+      record: SinkRecord,
+      row: SinkRecord,
+      { kind, cause }: Change,
+      { read, table, mustExist }: TargetCopy,
+    ) => {
+      // Unless it is merged, a read begins with an empty table.
+      const isRead = cause === 'snapshot'
+      if (read?.mode === 'swap') return buffer(tables, record, { ...row, topic: workTopicOf(row) }, table.work, isRead)
+      const pending = buffer(
+        tables,
+        record,
+        row,
+        mustExist ? table.name : undefined,
+        isRead && mustExist && read === undefined,
+      )
       if (read === undefined || kind !== 'upsert') return pending
-      const addKey = () => buffer(keys, record, { ...row, topic: workTopicOf(row), valueSchema: NO_FIELDS }, table.work)
+      const addKey = () =>
+        buffer(keys, record, { ...row, topic: workTopicOf(row), valueSchema: NO_FIELDS }, table.work, isRead)
       return pending ? pending.then(addKey) : addKey()
     }
     const locate = (record: SinkRecord, change: Change) =>
@@ -312,8 +327,9 @@ export class JdbcSinkTask implements SinkTask {
     const stopped = this.#core.stopped
     const rows = stopped === undefined ? given : given.filter(({ record }) => !stopped.covers(record))
     const missing: PlannedRow[] = []
+    if (rows.length === 0) return
     const statements = statementsOf(
-      rows,
+      await reduceRows(rows, await this.#database.connection()),
       this.#database.dialect,
       this.#settings['batch.size'],
       (row) => missing.push(row),
@@ -326,6 +342,16 @@ export class JdbcSinkTask implements SinkTask {
       if (missing.length > 0 || !this.#core.missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
       if (share === 'part') for (const { record } of rows) this.#core.settle(record)
     } catch (error) {
+      // COPY rejects the rows that a restart has repeated.
+      if (
+        error instanceof SqlError &&
+        error.failureClass === 'permanent' &&
+        statements.some(({ input }) => input !== undefined)
+      )
+        return this.#write(
+          rows.map((row) => ({ ...row, isNew: false })),
+          share,
+        )
       if (error instanceof SqlError && this.#keyCheck.suspendAfter(error, rows)) return this.#write(rows, share)
       if (!(error instanceof SqlError && (this.#isFaultOfRow(error) || this.#isFaultOfTable(error)))) throw error
       if (rows.length === 1) return this.#rejectRow(rows[0]!, error, share)

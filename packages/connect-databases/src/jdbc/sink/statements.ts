@@ -1,5 +1,6 @@
 import type { SinkRecord } from '@ottla/connect'
 import { assert } from '@ottla/platform'
+import { formatCopyRows } from '../../postgres/postgres-text.ts'
 import {
   type Column,
   type Dialect,
@@ -15,6 +16,8 @@ export interface PlannedRow {
   readonly record: SinkRecord
   readonly plan: RowPlan
   readonly values: SqlRow
+  /** Whether the table is unlikely to have the row's key, so that PostgreSQL's COPY is worth an attempt. */
+  readonly isNew?: boolean
 }
 
 /**
@@ -39,8 +42,9 @@ export function statementsOf(
     const { plan } = first
     const end = runEnd(rows, start, dialect, batchSize)
     const run = rows.slice(start, end).map(({ values }) => values)
+    if (isCopied(first, dialect)) statements.push(copyStatement(plan, run, dialect))
     // Skip an UPDATE that has no column to set.
-    if (plan.operation !== 'update' || changedColumns(plan).length > 0) {
+    else if (plan.operation !== 'update' || changedColumns(plan).length > 0) {
       const statement = statementOf(plan, run, dialect, checksKey?.(plan) ? dialect.keyCheck : undefined)
       statements.push(plan.kept === undefined ? statement : { ...statement, onNoRows: () => onMissingRow(first) })
     }
@@ -49,20 +53,28 @@ export function statementsOf(
   return statements
 }
 
+function isCopied({ isNew, plan }: PlannedRow, dialect: Dialect): boolean {
+  return isNew === true && dialect.name === 'PostgreSQL' && plan.operation === 'upsert' && !plan.casts.some(Boolean)
+}
+
+function copyStatement({ table, columns }: RowPlan, rows: readonly SqlRow[], dialect: Dialect): Statement {
+  const names = columns.map(({ name }) => dialect.quote(name))
+  return { sql: `COPY ${quoteTable(dialect, table)} (${names}) FROM STDIN`, input: formatCopyRows(rows) }
+}
+
 function runEnd(rows: readonly PlannedRow[], start: number, dialect: Dialect, batchSize: number): number {
-  const { plan } = rows[start]!
+  const { plan, isNew } = rows[start]!
   if (plan.operation === 'update') return start + 1
-  const rowsMax = Math.min(
-    batchSize,
-    dialect.valuesMax / plan.columns.length,
-    plan.operation === 'delete' ? DELETED_MAX : Infinity,
-  )
+  const copies = isCopied(rows[start]!, dialect)
+  const rowsMax = copies
+    ? Infinity
+    : Math.min(batchSize, dialect.valuesMax / plan.columns.length, plan.operation === 'delete' ? DELETED_MAX : Infinity)
   // PostgreSQL rejects a statement that upserts the same row twice.
-  const keys = plan.operation === 'upsert' && dialect.name === 'PostgreSQL' ? new Set<unknown>() : undefined
+  const keys = plan.operation === 'upsert' && dialect.name === 'PostgreSQL' && !copies ? new Set<unknown>() : undefined
   let length = 0
   for (let end = start; ; end += 1) {
     const row = rows[end]
-    if (row?.plan !== plan) return end
+    if (row?.plan !== plan || (copies && row.isNew !== isNew)) return end
     length += lengthOf(row.values)
     const isRepeated = keys !== undefined && keys.size === keys.add(keyOf(row.values, plan.keyCount)).size
     if (end > start && (isRepeated || length > STATEMENT_LENGTH_MAX || end - start + 1 > rowsMax)) return end
