@@ -1,3 +1,4 @@
+import { defaultsNames } from '@ottla/platform/internal/defaults'
 import { Command, Option } from 'commander'
 import { accessOptions } from '../connection/cluster-access.ts'
 import { InputError } from '../errors/user-errors.ts'
@@ -48,6 +49,12 @@ export function syncCommand(): Command {
     .option(
       '--replace',
       'accept a target that has tables; one with the name of a source table loses its rows and columns',
+    )
+    .addOption(
+      new Option(
+        '--defaults <name>',
+        "the connectors' table of defaults, instead of the worker's; with safe-v2, the sync uses compact records, which are much faster",
+      ).choices(defaultsNames),
     )
     .option('--print', "show the connectors' settings, without their secrets, and create nothing")
     .option('--tables-url <url>', 'the URL of the table server; defaults to the one that ottla tables uses')

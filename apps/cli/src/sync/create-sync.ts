@@ -26,6 +26,7 @@ interface CreateOptions extends SyncOptions {
   readonly replace?: boolean
   readonly print?: boolean
   readonly tablesUrl?: string
+  readonly defaults?: string
   readonly setSource?: Properties
   readonly setSink?: Properties
 }
@@ -52,6 +53,10 @@ export async function createSync(name: string, options: CreateOptions): Promise<
     exclude,
     replaces: options.replace === true,
     kafka: readKafkaSettings(options),
+    defaults:
+      options.defaults ??
+      options.setSource?.defaults ??
+      (options.print ? undefined : await connectors.findWorkerDefaults(names.sink)),
     overrides: { source: options.setSource ?? {}, sink: options.setSink ?? {} },
   })
   if (include && plan.tables.length === 0) throw new InputError('--include matches no table that the user can see')

@@ -299,4 +299,36 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
       await writing
     }
   })
+
+  test.each(['postgres', 'tables'])('copies to %s with compact records if the defaults are safe-v2', async (to) => {
+    const { postgres, urlOf } = site
+    const name = `fast_${to}`
+    for (const database of [name, `${name}_copy`]) await postgres.sql('postgres', `CREATE DATABASE ${database}`)
+    await postgres.sql(
+      name,
+      `CREATE TABLE orders (id bigint, day date, note text, total numeric, placed timestamptz, tags text[], PRIMARY KEY (id, day));
+      INSERT INTO orders SELECT n, '2026-01-01', E'a\\t' || n, n / 8.0, now(), '{a,b}' FROM generate_series(1, 3000) n;
+      CREATE TABLE visits AS SELECT 'home' AS page FROM generate_series(1, 30)`,
+    )
+    const target = to === 'tables' ? to : urlOf(postgres, `${name}_copy`)
+    await succeed('create', name, '--defaults', 'safe-v2', '--from', urlOf(postgres, name), '--to', target)
+    await eventually(async () => expect(await succeed('status', name)).toMatch(/orders +streaming/))
+    await postgres.sql(
+      name,
+      `UPDATE orders SET total = NULL WHERE id % 3 = 0; DELETE FROM orders WHERE id % 5 = 0; UPDATE orders SET id = 0 WHERE id = 1;
+      ALTER TABLE orders ADD paid boolean; UPDATE orders SET paid = true WHERE id < 99`,
+    )
+    expect(await succeed('verify', name)).toContain('all 2 tables are equal')
+    const consumed = await runOttla(
+      'consume',
+      `sync.${name}.public.orders`,
+      '-b',
+      site.broker,
+      '--from',
+      'earliest',
+      '-e',
+    )
+    expect(consumed.out, consumed.err).toContain('\\n2\\t2026-01-01\\ta\\\\t2\\t0.25\\t')
+    await succeed('delete', name, '--yes')
+  })
 })

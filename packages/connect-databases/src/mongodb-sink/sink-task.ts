@@ -91,6 +91,7 @@ export class MongoSinkTask implements SinkTask {
     this.#context = context
     const tolerance = settings['mongo.errors.tolerance']
     this.#core = new CopyCore(context, {
+      identifiesByOffset: this.identifiesByOffset,
       missingRowTimeoutMs: settings['missing.row.timeout.ms'],
       onBadRecord: tolerance === '' ? 'report-if-kept' : tolerance === 'none' ? 'fail' : 'warn',
     })

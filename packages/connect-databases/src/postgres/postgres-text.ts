@@ -1,6 +1,7 @@
 /** PostgreSQL's text formats for arrays, bytea and COPY. */
 import { DataError } from '@ottla/connect'
-import type { SqlRow, SqlValue } from '../sql/database.ts'
+import { escapeCell, NULL_CELL } from '@ottla/connect/internal/changes'
+import type { SqlValue } from '../sql/database.ts'
 import { hexOf } from '../sql/standard-sql.ts'
 
 /**
@@ -49,25 +50,8 @@ export function formatBytes(bytes: Uint8Array): string {
   return `\\x${hexOf(bytes)}`
 }
 
-const COPY_SPECIAL = /[\\\t\n\r]/
-const COPY_ESCAPES: Readonly<Record<string, string>> = { '\\': '\\\\', '\t': '\\t', '\n': '\\n', '\r': '\\r' }
-
-/** Formats rows in the text format of COPY. */
-export function formatCopyRows(rows: readonly SqlRow[]): string {
-  let input = ''
-  for (const row of rows) {
-    for (let index = 0; index < row.length; index += 1) {
-      if (index > 0) input += '\t'
-      input += formatCopyCell(row[index]!)
-    }
-    input += '\n'
-  }
-  return input
-}
-
-function formatCopyCell(value: SqlValue): string {
-  if (typeof value === 'string')
-    return COPY_SPECIAL.test(value) ? value.replace(/[\\\t\n\r]/g, (one) => COPY_ESCAPES[one]!) : value
-  if (value === null) return '\\N'
-  return value instanceof Uint8Array ? `\\${formatBytes(value)}` : String(value)
+/** Formats a value in the text format of COPY. */
+export function formatCopyCell(value: SqlValue): string {
+  if (value === null) return NULL_CELL
+  return escapeCell(value instanceof Uint8Array ? formatBytes(value) : String(value))
 }

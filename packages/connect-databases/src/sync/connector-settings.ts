@@ -75,6 +75,12 @@ export function sourceSettings(name: string, isIceberg: boolean): Properties {
   }
 }
 
+/** The settings with which a new sync uses compact records. Each has many rows, so the sink takes fewer at a time, and a wait for a new topic would be much of a first copy. */
+export const compactSettings = {
+  source: { 'copy.record.format': 'compact' },
+  sink: { 'consumer.override.max.poll.records': '100', 'consumer.override.metadata.max.age.ms': '1000' },
+}
+
 function sinkSettings(name: string): Properties {
   return {
     'topics.regex': `sync[.]${name}[.].+[.].+`,

@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { existsSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { ConfigError, type Properties } from '@ottla/connect'
+import { listSafeNames, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { usedParameters } from '../jdbc/jdbc-database.ts'
 import type { Connection } from '../sql/database.ts'
 import { queryTexts } from '../sql/database.ts'
@@ -11,6 +12,7 @@ import { SqlError } from '../sql/sql-error.ts'
 import { type DatabaseAddress, withConnection } from './address.ts'
 import { listUnused } from './address-parameters.ts'
 import {
+  compactSettings,
   copyNameOf,
   icebergSinkSettings,
   jdbcSinkSettings,
@@ -35,6 +37,8 @@ export interface SyncRequest {
   readonly include?: string | undefined
   readonly exclude?: string | undefined
   readonly kafka: Properties
+  /** The name of the connectors' defaults. From `safe-v2` on, the topics have compact records. */
+  readonly defaults?: string | undefined
   readonly overrides: { readonly source: Properties; readonly sink: Properties }
 }
 
@@ -58,6 +62,7 @@ export async function planSync({
   to,
   replaces,
   kafka,
+  defaults,
   overrides,
   ...lists
 }: SyncRequest): Promise<SyncPlan> {
@@ -70,6 +75,9 @@ export async function planSync({
   const { slot, topicPrefix } = namesOf(name)
   const isIceberg = 'catalog' in to
   const isPostgresPair = !isIceberg && [from, to].every(({ dialect }) => dialect.name === 'PostgreSQL')
+  const isFast = listSafeNames(parseDefaultsName(defaults)).includes('safe-v2')
+  const isCompact =
+    (overrides.source['copy.record.format']?.trim().toLowerCase() ?? (isFast && 'compact')) === 'compact'
   return withConnection(from, async (connection) => {
     const wanted = { address: from, slot, topicPrefix, kafka, hasIncludeList: Boolean(lists.include) }
     const own = await kind.settingsFor(connection, wanted)
@@ -78,6 +86,8 @@ export async function planSync({
       ...own,
       ...sourceSettings(name, isIceberg),
       ...(isPostgresPair && { 'copy.declared.types': 'true' }),
+      ...(defaults && { defaults }),
+      ...(isCompact && compactSettings.source),
       ...listSettings(lists, selectTables(all, own), from),
       ...overrides.source,
     }
@@ -98,6 +108,8 @@ export async function planSync({
       source,
       sink: {
         ...(isIceberg ? icebergSinkSettings(name, from, to.catalog) : jdbcSinkSettings(name, to)),
+        ...(defaults && { defaults }),
+        ...(isCompact && compactSettings.sink),
         ...overrides.sink,
       },
     }

@@ -1,8 +1,10 @@
 import { ConnectError, DataError } from '@ottla/connect-data'
+import { pushAll, shorten } from '@ottla/platform'
 import type { PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
 import { BlockedWrites } from './blocked-writes.ts'
 import { type Alteration, type Change, decodeAlteration, decodeChange } from './change.ts'
+import { CompactRows, isCompact, NEEDS_EVENTS } from './compact-rows.ts'
 import { positionOf } from './held-offsets.ts'
 import { MissingRows } from './missing-rows.ts'
 import { endsRead, findReadStep } from './read-steps.ts'
@@ -43,6 +45,11 @@ export interface CopyWriter {
     | undefined
   /** Buffers a change. */
   add(record: SinkRecord, change: Change): void | Promise<void>
+  /**
+   * Buffers all rows of a compact record from a read, without their events. It gets the first row's event and change.
+   * If it returns false, `add` gets each row.
+   */
+  readonly addRead?: ((rows: CompactRows, first: SinkRecord, change: Change) => Promise<boolean>) | undefined
   /** Applies a replacement at once. Without this, `add` gets it as a truncation. */
   readonly replace?: ((record: SinkRecord, change: Change) => Promise<void>) | undefined
   /** Changes a table's columns. It may be repeated, but never after a later record of its topic. */
@@ -60,6 +67,8 @@ export interface CopyOptions {
   /** Whether a failure of a record or a table stops only that table. */
   readonly stopsTables?: boolean | undefined
   readonly missingRowTimeoutMs?: number
+  /** Whether offsets become IDs or versions. The rows of a compact record share one offset, so it is then rejected. */
+  readonly identifiesByOffset?: boolean
   /** For failures that name no policy. The default is `report-if-kept`. */
   readonly onBadRecord?: BadRecordPolicy
 }
@@ -75,6 +84,8 @@ export class CopyCore {
   readonly #options: CopyOptions
   /** The records of an unfinished batch that are written or set aside. A retry of the batch skips them. */
   #settled = new WeakSet<SinkRecord>()
+  /** The events of an unfinished batch's compact records. A retry needs the same objects, to skip the settled ones. */
+  readonly #expanded = new Map<SinkRecord, readonly SinkRecord[]>()
 
   constructor(context: SinkContext, options: CopyOptions = {}) {
     this.missing = new MissingRows(options.missingRowTimeoutMs ?? -1, context)
@@ -104,18 +115,25 @@ export class CopyCore {
 
   async write(batch: readonly SinkRecord[], writer: CopyWriter): Promise<void> {
     const records = this.blocked.isEmpty ? batch : [...new Set([...this.blocked.records, ...batch])]
-    let flushedCount = 0
-    for (const [index, record] of records.entries()) {
+    const stack = records.toReversed()
+    const unflushed: SinkRecord[] = []
+    while (stack.length > 0) {
+      const record = stack.pop()!
       if (this.#settled.has(record) || this.waiting.covers(record)) continue
       const isBoundary = writer.replace !== undefined && changesTable(record)
       if (isBoundary) {
         await writer.flush()
         // A retry must not write the earlier rows into the new table.
-        while (flushedCount < index) this.settle(records[flushedCount++]!)
+        for (const earlier of unflushed.splice(0)) this.settle(earlier)
       }
+      unflushed.push(record)
       if (this.stopped?.covers(record) && !(isBoundary && this.stopped.isRestart(record))) continue
       try {
-        const pending = isBoundary ? this.#changeTable(record, writer) : this.#admit(record, writer)
+        const pending = isCompact(record)
+          ? this.#open(record, writer).then((events) => pushAll(stack, events.toReversed()))
+          : isBoundary
+            ? this.#changeTable(record, writer)
+            : this.#admit(record, writer)
         if (pending !== undefined) await pending
       } catch (error) {
         // The wait moves the topic's position to this record, so the earlier ones have to be written.
@@ -126,6 +144,7 @@ export class CopyCore {
     }
     await writer.flush()
     this.#settled = new WeakSet()
+    this.#expanded.clear()
     this.waiting.retryDue(records)
     this.blocked.throwIfOverdue()
     this.missing.throwIfOverdue()
@@ -143,7 +162,8 @@ export class CopyCore {
   ): Promise<void> {
     if (!(error instanceof DataError || error instanceof TableMismatchError)) throw error
     const position = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
-    const message = `the record at ${position} cannot be written${table ? ` to ${table}` : ''}: ${error.message}`
+    const isRow = [...this.#expanded.values()].some((events) => events.includes(record))
+    const message = `${isRow ? `the row with ${describeKey(record)} in ` : ''}the record at ${position} cannot be written${table ? ` to ${table}` : ''}: ${error.message}`
     const code = error instanceof IncompleteCopyError ? 'COPY_INCOMPLETE' : 'TABLE_STOPPED'
     if (this.stopped !== undefined) await this.stopped.stop(record, message, { code })
     else if (!(error instanceof DataError)) throw new ConnectError(message)
@@ -154,6 +174,30 @@ export class CopyCore {
   /** Closes the gaps that the read which begins with this record repairs. */
   async closeRepairedGaps({ originalTopic: topic, originalPartition, timestamp }: SinkRecord): Promise<void> {
     await this.#context.closeGaps?.({ subjects: [topic, `${topic}-${originalPartition}`], beforeMs: timestamp ?? 0 })
+  }
+
+  /** Returns the events of a compact record, unless the writer takes its rows as they are. */
+  async #open(record: SinkRecord, writer: CopyWriter): Promise<readonly SinkRecord[]> {
+    if (this.#options.identifiesByOffset)
+      throw new ConnectError(
+        `${record.originalTopic} has compact records, whose rows share an offset, but the sink needs an offset for each. ${NEEDS_EVENTS}`,
+      )
+    const known = this.#expanded.get(record)
+    if (known !== undefined) {
+      const blocked = new Set(this.blocked.records)
+      return known.filter((event) => !blocked.has(event))
+    }
+    const rows = new CompactRows(record)
+    if (writer.addRead !== undefined && rows.isRead && this.missing.isEmpty) {
+      const first = rows.expand(1)[0]!
+      const change = decodeChange(first, true)
+      const name = writer.targets?.nameOf(first, change)
+      const isAdmitted = name === undefined || this.owners.admits(name, change)
+      if (isAdmitted && !writer.skips?.(first, change) && (await writer.addRead(rows, first, change))) return []
+    }
+    const events = rows.expand()
+    this.#expanded.set(record, events)
+    return events
   }
 
   /**
@@ -214,6 +258,15 @@ export class CopyCore {
       await this.stopped?.resume(record)
     })
   }
+}
+
+function describeKey({ key }: SinkRecord): string {
+  return shorten(
+    Object.entries(key as object)
+      .map(([name, value]) => `${name} = ${value}`)
+      .join(', '),
+    200,
+  )
 }
 
 function changesTable({ headers }: SinkRecord): boolean {

@@ -1,5 +1,14 @@
 export { withDetails } from '@ottla/connect-data/internal'
 export { type Alteration, type Change, decodeAlteration, decodeChange, kindOfCaptured, kindOfEvent } from './change.ts'
+export { type CellForm, cellFormOf, escapeCell, NULL_CELL } from './compact-cells.ts'
+export {
+  type CompactLayout,
+  CompactRows,
+  type CompactValue,
+  compactHeader,
+  compactSchemaOf,
+  isCompact,
+} from './compact-rows.ts'
 export { CopyCore, type CopyWriter, type WriteFailure } from './copy-core.ts'
 export { missingRowTimeout } from './missing-rows.ts'
 export { advanceRead, endsRead, findReadStep, type ReadStep, readStepHeader, seesWholeReads } from './read-steps.ts'

@@ -42,11 +42,13 @@ export function advanceRead(known: ReadStep, headers: readonly ConnectHeader[]):
 /** The transforms that pass on every record with its key and headers. */
 const KEEPS_RECORDS = /^(org\.apache\.kafka\.connect\.transforms\.)?(RegexRouter|InsertHeader)$/
 
+export function keepsRecords(transform: string): boolean {
+  return KEEPS_RECORDS.test(transform.trim())
+}
+
 /** A sink that may drop records cannot wait for the end of a read, so it replaces the table at the start. */
 export function seesWholeReads(properties: Properties): boolean {
   const aliases = properties.transforms?.match(/[^\s,]+/g) ?? []
-  const keepsRecords = aliases.every((alias) =>
-    KEEPS_RECORDS.test(properties[`transforms.${alias}.type`]?.trim() ?? ''),
-  )
-  return keepsRecords && properties['errors.tolerance']?.trim().toLowerCase() !== 'all'
+  const keepsAll = aliases.every((alias) => keepsRecords(properties[`transforms.${alias}.type`] ?? ''))
+  return keepsAll && properties['errors.tolerance']?.trim().toLowerCase() !== 'all'
 }

@@ -1,9 +1,11 @@
 import type { ConsumedRecord } from '@ottla/client'
 import type { SchemaAndValue } from '@ottla/connect-data'
-import { ConfigError } from '@ottla/connect-data'
+import { ConfigError, DataError } from '@ottla/connect-data'
 import { type Logger, shorten, splitList } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
 import type { RecordHeader } from '@ottla/protocol/record'
+import { isCompact, NEEDS_EVENTS } from '../changes/compact-rows.ts'
+import { keepsRecords } from '../changes/read-steps.ts'
 import { type ConfigDef, type Properties, parseConfig } from '../config/config-def.ts'
 import { withPrefix } from '../config/properties.ts'
 import { InferredHeader } from '../converters/header/inferred-header.ts'
@@ -119,6 +121,8 @@ export class Pipeline {
     for (const link of this.#chain) {
       this.stage = link
       if (link.predicate?.test(changed) === link.negate) continue
+      if (isCompact(changed) && !keepsRecords(link.className))
+        throw new DataError(`the record has many rows in the compact form. ${NEEDS_EVENTS}`)
       changed = link.instance.apply(changed)
       if (changed === null) return null
     }

@@ -1,11 +1,13 @@
 import { readTombstoneRetention } from '@ottla/client/parts'
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
 import {
+  CompactRows,
   CopyCore,
   decodeAlteration,
   decodeChange,
   findReadStep,
   IncompleteCopyError,
+  isCompact,
   kindOfCaptured,
   readReplacement,
   TableMismatchError,
@@ -25,6 +27,7 @@ export interface Checkpoint extends PartitionOffset {
   readonly topicId?: string
 }
 
+const NOT_ROUTED = 'the rows of a compact record cannot be routed; set copy.record.format=events in the source'
 const ROUTED_TABLES_MAX = 1000
 const CAUSE_LENGTH_MAX = 500
 const TABLES_AT_ONCE = 32
@@ -142,7 +145,8 @@ export class Session {
       const record = this.#route === undefined ? given : reader.parse(given)
       const { cursors, tables: listed } = this.#byTopic.get(record.originalTopic)!
       const cursor = cursors[record.originalPartition]!
-      let tables = this.#route === undefined ? listed : this.#route(record)
+      let tables =
+        this.#route === undefined ? listed : isCompact(record) ? new DataError(NOT_ROUTED) : this.#route(record)
       if (this.#route !== undefined && !(tables instanceof Error)) {
         const narrowed = this.#tombstones.narrow(record, cursor, tables)
         tables = narrowed instanceof Promise ? await narrowed : narrowed
@@ -157,8 +161,8 @@ export class Session {
         for (const label of tables) {
           const writer = this.#writers.get(label) ?? (await this.#openRouted(label))
           if (cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) continue
-          if ((writer.mayUpsert && this.#unclaimed.has(cursor.topic)) || !writer.tryWrite(record))
-            await this.#writeSlowly(writer, reader.parse(record), parseAll())
+          if (writer.mayUpsert && isCompact(record)) await this.#writeCompact(writer, reader.parse(record))
+          else if (!this.#tryWrite(writer, record)) await this.#writeSlowly(writer, reader.parse(record), parseAll())
           const rejecting = writer.isInRead ? this.#countStep(writer, record) : undefined
           if (rejecting !== undefined) await rejecting
         }
@@ -281,6 +285,27 @@ export class Session {
     } catch (error) {
       if (!(error instanceof IncompleteCopyError)) throw error
       return this.#core.reject(record, { error })
+    }
+  }
+
+  #tryWrite(writer: TableWriter, record: SinkRecord): boolean {
+    return !(writer.mayUpsert && this.#unclaimed.has(record.originalTopic)) && writer.tryWrite(record)
+  }
+
+  /** A commit between two rows has the position before the record. Repeating its first rows is harmless with upserts. */
+  async #writeCompact(writer: TableWriter, record: SinkRecord): Promise<void> {
+    if (record.error !== undefined) return this.#reject(writer, record, record.error)
+    let events: SinkRecord[]
+    try {
+      events = new CompactRows(record).expand()
+    } catch (error) {
+      if (error instanceof DataError) return this.#reject(writer, record, error)
+      throw error
+    }
+    for (const event of events) {
+      if (this.#tryWrite(writer, event)) continue
+      await this.#writeSlowly(writer, event, events)
+      if (this.#core.stopped?.covers(record)) return
     }
   }
 

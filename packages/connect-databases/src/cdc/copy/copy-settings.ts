@@ -18,6 +18,9 @@ export const copySettings = {
     .describe(
       "With copy.exact, whether a target of the same kind of database gets the columns' own types, such as jsonb.",
     ),
+  'copy.record.format': choice(['events', 'compact'], 'events').describe(
+    'With copy.exact, whether each change is a record, or a record has many rows of a table. The compact form is several times faster, but only the sinks of release 0.7 and later read it, and without transforms.',
+  ),
   'copy.sink.connectors': list().describe(
     'With copy.exact, the sinks of this Connect cluster for which a table is read again if they lose its records or its copy.',
   ),

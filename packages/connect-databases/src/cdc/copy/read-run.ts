@@ -1,10 +1,11 @@
 import { schemas } from '@ottla/connect'
 import { ROW_NUMBER } from '@ottla/connect/formats'
-import { readStepHeader } from '@ottla/connect/internal/changes'
+import { findReadStep, readStepHeader } from '@ottla/connect/internal/changes'
 import { stringifyExactJson } from '@ottla/java-compat/json'
 import type { RowValue } from '../../sql/row-struct.ts'
 import type { ChangeEvent, ChangeEvents } from '../events/change-events.ts'
 import { type Chunk, ChunkWindow, type KeyPosition } from '../signals/chunk-window.ts'
+import type { Compactor } from './compactor.ts'
 import { TableChanged, type TableRead } from './copy-source.ts'
 import type { CopyState, ReadCursor } from './copy-states.ts'
 
@@ -34,6 +35,7 @@ export class ReadRun<Cell, Mark> {
   saveAtMs = 0
   readonly #id: string
   #step: number
+  /** The table's latest change, as an event of its own. */
   #latest: ChangeEvent | undefined
 
   constructor(state: CopyState<Mark>, { id, step, position }: Pick<ReadCursor, 'id' | 'step' | 'position'>) {
@@ -51,38 +53,40 @@ export class ReadRun<Cell, Mark> {
   number(event: ChangeEvent, isLast = false): ChangeEvent {
     this.#step += 1
     const header = readStepHeader({ id: this.#id, step: this.#step, isLast })
-    this.#latest = Object.assign(event, { headers: event.headers?.length ? [...event.headers, header] : [header] })
-    return event
+    return Object.assign(event, { headers: event.headers?.length ? [...event.headers, header] : [header] })
   }
 
-  /** Notes an event from the log, which has a whole row or a delete. */
+  /** Notes the read's first event, or one from the log, which has a whole row or a delete. */
   observe(event: ChangeEvent): void {
-    this.number(event)
+    this.#latest = event
     if (event.key !== null) this.window?.noteChange(identifyKey(this.window.read, event.key))
     if (this.window?.isFull) this.window = undefined
   }
 
-  convert({ rows, isLast, position }: Chunk<Cell>, builder: ChangeEvents): ChangeEvent[] {
+  convert({ rows, isLast, position }: Chunk<Cell>, builder: ChangeEvents, compactor: Compactor): ChangeEvent[] {
     const window = this.window!
     const { table, origin } = window.read
-    const events: ChangeEvent[] = []
-    for (const row of rows) {
-      this.state.rows += 1
-      const current = window.reconcile(row)
-      if (current === undefined) continue
-      const event = builder.ofSnapshotRow(table, current, origin)!
-      if (event.key === null) Object.assign(event, { keySchema: NUMBERED_KEY, key: { [ROW_NUMBER]: this.state.rows } })
-      events.push(event)
+    const current = rows.map((row) => window.reconcile(row)).filter((row) => row !== undefined)
+    // A table without a key has no changes in the log, so none of its rows is missing here.
+    const firstNumber = this.state.rows + 1
+    const eventAt = (index: number) => {
+      const event = builder.ofSnapshotRow(table, current[index]!, origin)!
+      if (event.key !== null) return event
+      return Object.assign(event, { keySchema: NUMBERED_KEY, key: { [ROW_NUMBER]: firstNumber + index } })
     }
-    if (isLast && events.length === 0) events.push(this.#repeatLatest())
-    for (const [at, event] of events.entries()) this.number(event, isLast && at === events.length - 1)
+    // A sink changes its table at the end of a read, so that is never inside a compact record.
+    const records = compactor.compactRead(table, isLast ? current.slice(0, -1) : current, eventAt)
+    if (current.length > 0) this.#latest = eventAt(current.length - 1)
+    if (isLast) records.push(this.#repeatLatest())
+    for (const [at, record] of records.entries()) this.number(record, isLast && at === records.length - 1)
+    this.state.rows += rows.length
     this.position = position
-    return events
+    return records
   }
 
-  /** The end needs an event that means nothing to a consumer that ignores the header. Repeating the latest one is harmless. */
+  /** The end needs an event even if the last chunk has no row. Repeating the latest one is harmless. */
   #repeatLatest(): ChangeEvent {
     if (this.#latest === undefined) throw new TableChanged('the rest of its rows are gone')
-    return { ...this.#latest, headers: this.#latest.headers!.slice(0, -1) }
+    return { ...this.#latest, headers: this.#latest.headers?.filter((header) => !findReadStep([header])) ?? [] }
   }
 }

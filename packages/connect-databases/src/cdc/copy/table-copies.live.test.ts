@@ -36,11 +36,13 @@ const PAIRS = [
   { from: 'MySQL', to: 'MySQL', plugin: mysqlCdc, launch: () => startMysql(BINLOG_FLAGS), tags: ['release'] },
 ] as const
 
-for (const { from, to, plugin, launch, tags } of PAIRS) {
+const CASES = ['events', 'compact'].flatMap((format) => PAIRS.map((pair) => ({ ...pair, format })))
+
+for (const { from, to, plugin, launch, tags, format } of CASES) {
   const isSkipped = from === 'MySQL' ? !findMysql() : isMissing(from) || isMissing(to)
   const isPostgres = from === 'PostgreSQL'
 
-  describe.skipIf(isSkipped)(`a live copy from ${from} to ${to}`, { timeout: 300_000, tags: [...tags] }, () => {
+  describe.skipIf(isSkipped)(`${from} to ${to} (${format})`, { timeout: 300_000, tags: [...tags] }, () => {
     let folder: string
     let server: DatabaseServer
     let source: Connection
@@ -59,7 +61,9 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
       return [names.join(), ...rows.map((row) => row.map(String).join('|')).sort()]
     }
     const listIds = async () => (await queryTexts(target, 'SELECT id FROM dashboard')).map(Number)
-    const countRowsRead = () => scene.records.filter(({ value }) => valueAt(value, 'op') === 'r').length
+    const listOperations = () =>
+      scene.records.map(({ value }) => valueAt(value, 'op') ?? valueAt(value, 'ops')).join('')
+    const countRowsRead = () => listOperations().replace(/[^r]/g, '').length
     const expectCopy = (table = 't') =>
       scene.until(async () => {
         expect(scene.stateOf(table)?.state).toMatch(/streaming|polled/)
@@ -126,6 +130,8 @@ for (const { from, to, plugin, launch, tags } of PAIRS) {
         'event.converting.failure.handling.mode': 'fail',
         'retriable.restart.connector.wait.ms': '0',
         'copy.exact': 'true',
+        'copy.record.format': format,
+        'tombstones.on.delete': String(format === 'events'),
         'copy.alter.mode': 'always',
         'copy.column.types': 'true',
         'copy.refresh.interval.ms': '0',

@@ -11,6 +11,7 @@ import { isTransient } from '../../sql/sql-error.ts'
 import type { CaptureSettings } from '../events/capture-settings.ts'
 import type { ChangeEvent, ChangeEvents } from '../events/change-events.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
+import { Compactor } from './compactor.ts'
 import { type CopyLog, type CopySource, type TableAlteration, TableBusy, TableChanged } from './copy-source.ts'
 import { type CopyState, CopyStates } from './copy-states.ts'
 import { alterationEvent, describeLayout, replacementEvent } from './layout-events.ts'
@@ -44,6 +45,7 @@ export class TableCopies<Cell, Mark> {
   readonly #settings: CaptureSettings
   readonly #context: SourceContext
   readonly #events: ChangeEvents
+  readonly #compactor: Compactor
   readonly #time: LogTime
   readonly #waits: TableWaits
   readonly #retryAtMs = new WeakMap<CopyState<Mark>, number>()
@@ -64,6 +66,7 @@ export class TableCopies<Cell, Mark> {
   constructor(settings: CaptureSettings, context: SourceContext, events: ChangeEvents) {
     this.states = new CopyStates(context, events.partition)
     this.#time = new LogTime(context, events.partition)
+    this.#compactor = new Compactor(settings['copy.record.format'] === 'compact')
     this.#waits = new TableWaits(context)
     this.#settings = settings
     this.#context = context
@@ -148,8 +151,10 @@ export class TableCopies<Cell, Mark> {
     if (!this.isAltering && !mayRead()) {
       const events = await log.read(this.#isAdvancing ? 1 : this.#runs.size > 0 ? CHUNK_WAIT_MS : undefined)
       if (this.#runs.size > 0) this.#observe(events)
+      const records = this.#compactor.compact(events)
+      if (this.#runs.size > 0) for (const record of records) this.#findRun(record)?.number(record)
       this.isDue ||= this.#isAdvancing || this.#runs.size > 0
-      if (events.length > 0) return events
+      if (records.length > 0) return records
     }
     if (this.isAltering) return this.#alter(source, log.offset())
     return mayRead() ? this.#takeTurn(source, log.offset()) : []
@@ -191,9 +196,14 @@ export class TableCopies<Cell, Mark> {
     return this.states.update(id, changes)
   }
 
+  /** A tombstone is no part of a read. */
+  #findRun({ topic, value }: ChangeEvent): ReadRun<Cell, Mark> | undefined {
+    return value === null ? undefined : this.#runs.get(topic)
+  }
+
   #observe(events: readonly ChangeEvent[]): void {
     for (const event of events) {
-      const run = event.value === null ? undefined : this.#runs.get(event.topic)
+      const run = this.#findRun(event)
       run?.observe(event)
       if (run !== undefined && event.key === null) this.request(run.state.id, 'it was truncated during its read')
     }
@@ -306,6 +316,7 @@ export class TableCopies<Cell, Mark> {
       position: undefined,
     })
     run.window = window
+    run.observe(event)
     this.#runs.set(topic, run)
     if (first.rows.length > 0) return this.#send([run.number(event)], offset)
     return this.#finish(state, [run.number(event, true)], offset)
@@ -330,7 +341,7 @@ export class TableCopies<Cell, Mark> {
     const chunk = run.window.take(offset)
     this.#isAdvancing = (filled ?? chunk) !== undefined
     if (chunk === undefined) return []
-    const events = run.convert(chunk, this.#events)
+    const events = run.convert(chunk, this.#events, this.#compactor)
     if (chunk.isLast) return this.#finish(state, events, offset)
     const nowMs = this.#context.platform.clock.monotonicMs()
     // A transaction stores its cursor for free, and must not be repeated.

@@ -303,6 +303,8 @@ export function captureProblems(
     ...(settings['copy.exact'] && copyProblems(properties)),
     ...commonProblems(settings, properties, [...parts, 'table', 'column']),
   }
+  if (settings['copy.record.format'] === 'compact' && !settings['copy.exact'])
+    problems['copy.record.format'] = 'copy.record.format=compact needs copy.exact=true'
   if (parseKeyRules(settings['message.key.columns']) === undefined) {
     problems['message.key.columns'] =
       'message.key.columns has to have the form schema.table:column,column;schema.table:column'

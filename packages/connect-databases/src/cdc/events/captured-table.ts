@@ -84,6 +84,8 @@ export class CapturedTable<Cell = string> {
   readonly name: string
   readonly topic: string
   readonly key: KeyReader<Cell>
+  /** The fields of a row's struct. */
+  readonly fields: readonly StructField<Cell>[]
   /** The positions of the cells that record values contain. */
   readonly valueIndexes: readonly number[]
   /** The headers of every event, which name the renamed columns. */
@@ -111,6 +113,7 @@ export class CapturedTable<Cell = string> {
     this.headers = fields.flatMap(({ name, formerName }) =>
       formerName === undefined ? [] : renameHeader(name, formerName),
     )
+    this.fields = fields
     this.valueIndexes = fields.map(({ index }) => index)
     this.#row = new StructReader(fields, { name: this.#schemaName('Value'), optional: true }, this.#onBadValue)
   }
@@ -189,7 +192,7 @@ export class CapturedTable<Cell = string> {
 
   #field(column: CapturedColumn<Cell>, index: number): StructField<Cell> {
     const { settings } = this.#capture
-    const { schema, read, findLoss, zero = zeroOf(schema), unavailable } = column.type!
+    const { schema, read, findLoss, isSqlText, zero = zeroOf(schema), unavailable } = column.type!
     const { isNullable, default: defaultValue = null, comment } = column
     return {
       name: adjustFieldName(column.name, settings['field.name.adjustment.mode']),
@@ -208,6 +211,7 @@ export class CapturedTable<Cell = string> {
               if (loss !== undefined) this.#report(column.name, loss)
               return read(cell)
             },
+      isSqlText,
       unknown: isNullable ? null : (defaultValue ?? zero),
       unavailable: unavailable ?? placeholderOf(schema, placeholderBytes(settings['unavailable.value.placeholder'])),
     }

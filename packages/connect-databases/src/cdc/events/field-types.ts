@@ -11,6 +11,8 @@ export interface FieldType<Cell = string> {
   readonly schema: ConnectSchema
   /** Converts a value. Throws a DataError if the schema cannot represent it. */
   readonly read: (cell: Cell) => ConnectValue
+  /** Whether a cell is SQL's text for exactly the value that `read` returns, so that a compact record can have it as it is. */
+  readonly isSqlText?: boolean
   /** Describes how `read` changes a value, if it does. */
   readonly findLoss?: (cell: Cell) => Pick<Gap, 'code' | 'detail' | 'remedy'> | undefined
   /** The value of a required field whose old value is unknown, if it is not the usual zero of the schema. */

@@ -16,6 +16,7 @@ export interface StructField<Cell> {
   readonly unknown: ConnectValue
   /** The value for a cell that the log omits from a new row, because it is large and did not change. */
   readonly unavailable: ConnectValue
+  readonly isSqlText?: boolean | undefined
   /** Masks or truncates the value. */
   readonly finish?: ((value: ConnectValue) => ConnectValue) | undefined
 }
@@ -39,7 +40,7 @@ export class StructReader<Cell> {
     const twice = fields.find(({ name }, index) => fields.findIndex((one) => one.name === name) !== index)
     if (twice !== undefined)
       throw new DataError(`two fields of ${options.name} have the name ${twice.name}; exclude one of the columns`)
-    this.#fields = fields.map((field) => ({ finish: undefined, formerName: undefined, ...field }))
+    this.#fields = fields.map((field) => ({ finish: undefined, formerName: undefined, isSqlText: undefined, ...field }))
     this.#onBadValue = onBadValue
     this.#template = Object.fromEntries(fields.map(({ name }) => [name, null]))
     this.schema = { type: 'struct', ...options, fields: fields.map(toSchemaField) }

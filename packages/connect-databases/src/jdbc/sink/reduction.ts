@@ -61,7 +61,7 @@ function reduceTable(rows: readonly PlannedRow[], key: readonly KeyColumn[]): Pl
     const { plan } = row
     const { operation } = plan
     if (!identifiers.has(plan)) identifiers.set(plan, compileIdentifier(plan, key))
-    const identity = identifiers.get(plan)?.(row)
+    const identity = row.lines === undefined ? identifiers.get(plan)?.(row) : undefined
     if (identity === undefined || (operation !== 'delete' && operation !== 'upsert')) {
       if (identity === undefined || pending.has(identity.id)) flush()
       reduced.push(row)

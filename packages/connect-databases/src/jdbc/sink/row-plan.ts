@@ -37,6 +37,8 @@ export interface RowPlan {
   readonly operation: SinkSettings['insert.mode'] | 'delete' | 'truncate'
   /** The target columns, key columns first. */
   readonly columns: readonly Column[]
+  /** The fields for the first columns. The other columns are cleared. */
+  readonly fieldNames: readonly string[]
   readonly keyCount: number
   /** The SQL to append to the value of each column. Most are empty. */
   readonly casts: readonly string[]
@@ -51,6 +53,8 @@ export interface RowPlan {
   planFor(record: SinkRecord): RowPlan
   /** Converts a record to a row. Throws a DataError that names the column at fault. */
   rowOf(record: SinkRecord): SqlRow
+  /** Converts the value for one column. */
+  cellOf(record: SinkRecord, index: number): SqlValue
 }
 
 type CellReader = (record: SinkRecord) => SqlValue
@@ -102,11 +106,13 @@ export class RowPlanner {
       table,
       operation: isTruncation ? 'truncate' : isTombstone ? 'delete' : this.#settings['insert.mode'],
       columns: [...columns, ...cleared],
+      fieldNames: fields.map(({ name }) => name),
       tableWidth: clears ? columns.length + others.length : undefined,
       keyCount: fields.filter(({ isKey }) => isKey).length,
       casts: [...fields.map(({ schema }, index) => castFor(schema, columns[index]!)), ...cleared.map(() => '')],
       planFor: () => plan,
       rowOf: (one) => cells.map((cell) => cell(one)),
+      cellOf: (one, index) => cells[index]!(one),
     }
     if (plan.operation === 'upsert' && (await connection.lacksUniqueIndex?.(table, columns)))
       this.#context.reportGap?.({

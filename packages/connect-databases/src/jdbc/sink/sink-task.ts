@@ -8,7 +8,6 @@ import {
   type SinkContext,
   type SinkRecord,
   type SinkTask,
-  schemas,
   type TopicPartition,
 } from '@ottla/connect'
 import {
@@ -25,12 +24,13 @@ import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
 import { KeyCheck } from './key-check.ts'
 import { reduceRows } from './reduction.ts'
+import { RowBuffer } from './row-buffer.ts'
 import { type RowPlan, RowPlanner } from './row-plan.ts'
 import type { SinkSettings } from './sink-settings.ts'
 import type { SinkVariant } from './sink-variant.ts'
 import { columnOfValue, keyOf, type PlannedRow, statementsOf } from './statements.ts'
 import { locateTable, tableOfTopic } from './table-name.ts'
-import { TargetCopies, type TargetCopy } from './target-copies.ts'
+import { TargetCopies } from './target-copies.ts'
 
 /** The task connects only for its first record, so even a login that has never worked gets half a minute. */
 const LOGIN_RETRIES = 2
@@ -45,9 +45,7 @@ interface KnownPlan {
   readonly plan: RowPlan
 }
 
-const NO_FIELDS = schemas.struct({})
-/** The plans of a work table are cached under this name. */
-const workTopicOf = ({ topic, originalTopic }: SinkRecord) => `${topic}\0${originalTopic}`
+class CopyRejected extends Error {}
 
 const PLANS_PER_TOPIC_MAX = 32
 /** The error codes of PostgreSQL, MySQL and SQLite for a NOT NULL column that got no value. */
@@ -82,7 +80,11 @@ export class JdbcSinkTask implements SinkTask {
     this.#variant = variant
     this.#settings = settings
     this.#context = context
-    this.#core = new CopyCore(context, { ...variant, missingRowTimeoutMs: settings['missing.row.timeout.ms'] })
+    this.#core = new CopyCore(context, {
+      ...variant,
+      identifiesByOffset: this.identifiesByOffset,
+      missingRowTimeoutMs: settings['missing.row.timeout.ms'],
+    })
     this.#database = new JdbcDatabase(settings, context, {
       mayCreate: settings['auto.create'],
       // A 0 in a record's key identifies a row. In its value, it can also mean that the row has no ID yet.
@@ -101,7 +103,7 @@ export class JdbcSinkTask implements SinkTask {
       return this.#core.missing.throwIfOverdue()
     }
     try {
-      await this.#core.write(records, this.#createWriter())
+      await this.#writeBatch(records)
     } catch (error) {
       if (!(error instanceof SqlError)) throw error
       const wasFresh = this.#isFresh
@@ -168,77 +170,44 @@ export class JdbcSinkTask implements SinkTask {
     return new RetriableError(cause.message, { cause })
   }
 
-  /**
-   * Writes records as rows grouped by table. Rows keep their order within a table, and tables are ordered by their first
-   * record.
-   */
-  #createWriter(): CopyWriter {
+  /** COPY rejects the rows that a restart has repeated, and does not say which record a bad row belongs to. */
+  async #writeBatch(records: readonly SinkRecord[]): Promise<void> {
+    try {
+      await this.#core.write(records, this.#createWriter(this.#database.dialect.name === 'PostgreSQL'))
+    } catch (error) {
+      if (!(error instanceof CopyRejected)) throw error
+      this.#context.logger.debug({ error: error.cause }, 'COPY has failed; writing the batch with upserts')
+      await this.#core.write(records, this.#createWriter(false))
+    }
+  }
+
+  #createWriter(usesCopy: boolean): CopyWriter {
     const format = this.#settings['table.name.format']
     const { unwrap = (record) => record, nameOf = ({ topic }) => (format.includes('{topic}') ? topic : format) } =
       this.#variant
-    const tables = new Map<string, PlannedRow[]>()
-    const keys = new Map<string, PlannedRow[]>()
     const copies = this.#copies
-    /** The plan of the row that is being converted. */
-    let plan: RowPlan | undefined
-    const buffer = (into: typeof tables, record: SinkRecord, row: SinkRecord, existing?: TableName, isNew = false) => {
-      const convert = (base: RowPlan | undefined) => {
-        plan = base?.planFor(row)
-        if (plan === undefined) return
-        const name = qualifiedName(plan.table)
-        if (!into.has(name)) into.set(name, [])
-        into.get(name)!.push({ record, plan, values: plan.rowOf(row), isNew })
-        plan = undefined
-      }
-      const known = this.#knownPlan(row)
-      return known ? convert(known) : this.#newPlan(row, existing).then(convert)
-    }
-    const route = (
-      record: SinkRecord,
-      row: SinkRecord,
-      { kind, cause }: Change,
-      { read, table, mustExist }: TargetCopy,
-    ) => {
-      // Unless it is merged, a read begins with an empty table.
-      const isRead = cause === 'snapshot'
-      if (read?.mode === 'swap') return buffer(tables, record, { ...row, topic: workTopicOf(row) }, table.work, isRead)
-      const pending = buffer(
-        tables,
-        record,
-        row,
-        mustExist ? table.name : undefined,
-        isRead && mustExist && read === undefined,
-      )
-      if (read === undefined || kind !== 'upsert') return pending
-      const addKey = () =>
-        buffer(keys, record, { ...row, topic: workTopicOf(row), valueSchema: NO_FIELDS }, table.work, isRead)
-      return pending ? pending.then(addKey) : addKey()
-    }
+    const findPlan = (row: SinkRecord, existing?: TableName) => this.#knownPlan(row) ?? this.#newPlan(row, existing)
+    const buffer = new RowBuffer({ findPlan, copies, usesCopy })
     const locate = (record: SinkRecord, change: Change) =>
       locateTable(this.#tableOf(unwrap(record, change)), this.#database)
+    // Otherwise a value that cannot be converted would set its whole record aside.
+    const takesReads = usesCopy && copies !== undefined && this.#core.stopped !== undefined
     return {
       ...this.#variant,
       targets: this.needsKeyOrder || this.#variant.truncates ? { nameOf, locate } : undefined,
-      add: (record, change) => {
-        const row = unwrap(record, change)
-        const copy = copies?.admit(row, change)
-        if (copy === undefined) return buffer(tables, record, row)
-        return copy instanceof Promise
-          ? copy.then((loaded) => route(record, row, change, loaded))
-          : route(record, row, change, copy)
-      },
+      add: (record, change) => buffer.add(record, unwrap(record, change), change),
+      addRead: takesReads ? (rows, first, change) => buffer.addRead(rows, unwrap(first, change), change) : undefined,
       ...(copies && this.#changeTables(copies, unwrap)),
       flush: async () => {
+        const { rows, keys } = buffer.take()
         // The keys come first. A retry skips the records whose rows are written, and a row without its key would be deleted.
-        await this.#write([...keys.values()].flat(), 'keys')
-        await this.#write([...tables.values()].flat())
+        await this.#write(keys, 'keys')
+        await this.#write(rows)
         await copies?.storeSteps()
-        keys.clear()
-        tables.clear()
       },
       classify: (error) => {
-        const failure = this.#classify(error, plan)
-        plan = undefined
+        const failure = this.#classify(error, buffer.plan)
+        buffer.plan = undefined
         return failure
       },
     }
@@ -342,16 +311,9 @@ export class JdbcSinkTask implements SinkTask {
       if (missing.length > 0 || !this.#core.missing.isEmpty) this.#trackMissingRows(rows, new Set(missing))
       if (share === 'part') for (const { record } of rows) this.#core.settle(record)
     } catch (error) {
-      // COPY rejects the rows that a restart has repeated.
-      if (
-        error instanceof SqlError &&
-        error.failureClass === 'permanent' &&
-        statements.some(({ input }) => input !== undefined)
-      )
-        return this.#write(
-          rows.map((row) => ({ ...row, isNew: false })),
-          share,
-        )
+      const isPermanent = error instanceof SqlError && error.failureClass === 'permanent'
+      if (isPermanent && statements.some(({ input }) => input !== undefined))
+        throw new CopyRejected('', { cause: error })
       if (error instanceof SqlError && this.#keyCheck.suspendAfter(error, rows)) return this.#write(rows, share)
       if (!(error instanceof SqlError && (this.#isFaultOfRow(error) || this.#isFaultOfTable(error)))) throw error
       if (rows.length === 1) return this.#rejectRow(rows[0]!, error, share)

@@ -1,6 +1,6 @@
 import type { SinkRecord } from '@ottla/connect'
 import { assert } from '@ottla/platform'
-import { formatCopyRows } from '../../postgres/postgres-text.ts'
+import { formatCopyCell } from '../../postgres/postgres-text.ts'
 import {
   type Column,
   type Dialect,
@@ -18,6 +18,8 @@ export interface PlannedRow {
   readonly values: SqlRow
   /** Whether the table is unlikely to have the row's key, so that PostgreSQL's COPY is worth an attempt. */
   readonly isNew?: boolean
+  /** The rows of a compact record as input for COPY, in place of `values`. */
+  readonly lines?: string
 }
 
 /**
@@ -42,7 +44,7 @@ export function statementsOf(
     const { plan } = first
     const end = runEnd(rows, start, dialect, batchSize)
     const run = rows.slice(start, end).map(({ values }) => values)
-    if (isCopied(first, dialect)) statements.push(copyStatement(plan, run, dialect))
+    if (isCopied(first)) statements.push(copyStatement(rows.slice(start, end), dialect))
     // Skip an UPDATE that has no column to set.
     else if (plan.operation !== 'update' || changedColumns(plan).length > 0) {
       const statement = statementOf(plan, run, dialect, checksKey?.(plan) ? dialect.keyCheck : undefined)
@@ -53,19 +55,21 @@ export function statementsOf(
   return statements
 }
 
-function isCopied({ isNew, plan }: PlannedRow, dialect: Dialect): boolean {
-  return isNew === true && dialect.name === 'PostgreSQL' && plan.operation === 'upsert' && !plan.casts.some(Boolean)
+function isCopied({ isNew, plan }: PlannedRow): boolean {
+  return isNew === true && plan.operation === 'upsert' && !plan.casts.some(Boolean)
 }
 
-function copyStatement({ table, columns }: RowPlan, rows: readonly SqlRow[], dialect: Dialect): Statement {
+function copyStatement(rows: readonly PlannedRow[], dialect: Dialect): Statement {
+  const { table, columns } = rows[0]!.plan
   const names = columns.map(({ name }) => dialect.quote(name))
-  return { sql: `COPY ${quoteTable(dialect, table)} (${names}) FROM STDIN`, input: formatCopyRows(rows) }
+  const input = rows.map(({ lines, values }) => lines ?? `${values.map(formatCopyCell).join('\t')}\n`).join('')
+  return { sql: `COPY ${quoteTable(dialect, table)} (${names}) FROM STDIN`, input }
 }
 
 function runEnd(rows: readonly PlannedRow[], start: number, dialect: Dialect, batchSize: number): number {
-  const { plan, isNew } = rows[start]!
+  const { plan } = rows[start]!
   if (plan.operation === 'update') return start + 1
-  const copies = isCopied(rows[start]!, dialect)
+  const copies = isCopied(rows[start]!)
   const rowsMax = copies
     ? Infinity
     : Math.min(batchSize, dialect.valuesMax / plan.columns.length, plan.operation === 'delete' ? DELETED_MAX : Infinity)
@@ -74,8 +78,8 @@ function runEnd(rows: readonly PlannedRow[], start: number, dialect: Dialect, ba
   let length = 0
   for (let end = start; ; end += 1) {
     const row = rows[end]
-    if (row?.plan !== plan || (copies && row.isNew !== isNew)) return end
-    length += lengthOf(row.values)
+    if (row?.plan !== plan || isCopied(row) !== copies) return end
+    length += row.lines?.length ?? lengthOf(row.values)
     const isRepeated = keys !== undefined && keys.size === keys.add(keyOf(row.values, plan.keyCount)).size
     if (end > start && (isRepeated || length > STATEMENT_LENGTH_MAX || end - start + 1 > rowsMax)) return end
   }

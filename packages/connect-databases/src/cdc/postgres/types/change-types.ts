@@ -103,12 +103,12 @@ function unknownType({ name }: ColumnType, settings: TypeSettings): FieldType | 
 function numberType({ name, modifier }: ColumnType, settings: TypeSettings): FieldType | undefined {
   switch (name) {
     case 'int2':
-      return { schema: schemas.int16(), read: Number }
+      return { schema: schemas.int16(), read: Number, isSqlText: true }
     case 'int4':
-      return { schema: schemas.int32(), read: Number }
+      return { schema: schemas.int32(), read: Number, isSqlText: true }
     case 'int8':
     case 'oid':
-      return { schema: schemas.int64(), read: readInt64 }
+      return { schema: schemas.int64(), read: readInt64, isSqlText: true }
     case 'float4':
       return { schema: schemas.float32(), read: (text) => Math.fround(Number(text)) }
     case 'float8':
@@ -128,7 +128,8 @@ function numericType(limits: { precision: number; scale: number } | undefined, s
     limits === undefined && mode === 'precise'
       ? variableDecimalType(stripZeros)
       : decimalType(settings, limits ?? { scale: 0 })
-  return mode === 'string' ? { ...type, read: (text) => SPECIAL_DECIMALS.get(text) ?? text } : type
+  if (mode === 'string') return { ...type, read: (text) => SPECIAL_DECIMALS.get(text) ?? text }
+  return { ...type, isSqlText: limits !== undefined }
 }
 
 /** Maps a `numeric` without a declared scale. `normalize` is applied to the number's digits first. */

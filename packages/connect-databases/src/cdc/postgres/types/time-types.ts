@@ -29,7 +29,7 @@ export function timeType({ name, modifier }: ColumnType, settings: TimeSettings)
   switch (name) {
     case 'date':
       if (mode === 'connect') return { schema: schemas.date(), read: (text) => dateOf(readDays(text) * DAY_MS) }
-      return { schema: semanticSchema('int32', 'time.Date'), read: readDays }
+      return { schema: semanticSchema('int32', 'time.Date'), read: readDays, isSqlText: true }
     case 'time':
       if (mode === 'connect') return { schema: schemas.time(), read: (text) => new Date(parseTime(text).ms) }
       if (mode === 'adaptive' && digits <= 3)
@@ -37,8 +37,8 @@ export function timeType({ name, modifier }: ColumnType, settings: TimeSettings)
       return { schema: semanticSchema('int64', 'time.MicroTime'), read: (text) => microsOf(parseTime(text)) }
     case 'timestamp':
       if (mode === 'connect') return { schema: schemas.timestamp(), read: (text) => dateOf(readMillis(text)) }
-      if (digits <= 3) return { schema: semanticSchema('int64', 'time.Timestamp'), read: readMillis }
-      return { schema: semanticSchema('int64', 'time.MicroTimestamp'), read: readMicros }
+      if (digits <= 3) return { schema: semanticSchema('int64', 'time.Timestamp'), read: readMillis, isSqlText: true }
+      return { schema: semanticSchema('int64', 'time.MicroTimestamp'), read: readMicros, isSqlText: true }
     case 'timestamptz':
       return { schema: semanticSchema('string', 'time.ZonedTimestamp'), read: (text) => readZoned(text, digits) }
     case 'timetz':
