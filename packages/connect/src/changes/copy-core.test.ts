@@ -132,3 +132,34 @@ it('shows a table in the status while it keeps waiting for a lock, although othe
   await core.write(events('table:users'), writer)
   expect([waits.at(-1), context.gaps]).toEqual([null, []])
 })
+
+it('lets the changes of other tables overtake the reads of many tables, and then gives each its turn', async () => {
+  const base = testContext()
+  let nowMs = 0
+  const paused = new Set<string>()
+  const positions = new Map<string, number>()
+  const core = new CopyCore({
+    ...base,
+    platform: { ...base.platform, clock: { ...base.platform.clock, monotonicMs: () => nowMs } },
+    pause: ([one]) => void paused.add(one!.topic),
+    resume: ([one]) => void paused.delete(one!.topic),
+    seek: ([one]) => void positions.set(one!.topic, one!.offset),
+  })
+  const { tables, writer } = createTarget()
+  const replace: CopyWriter['replace'] = (record, change) => {
+    nowMs += 300
+    return writer.replace!(record, change)
+  }
+  const records = events(`${Array.from({ length: 30 }, (_, n) => `table:t${n} c:t${n}`).join(' ')} c:orders`)
+  const put = () => {
+    const batch = records.filter(({ topic, offset }) => !paused.has(topic) && offset >= (positions.get(topic) ?? 0))
+    for (const { topic, offset } of batch) positions.set(topic, offset + 1)
+    return core.write(batch, { ...writer, replace })
+  }
+  await put()
+  expect([tables.get('orders'), nowMs]).toEqual([[60], 1200])
+  for (let count = 0; count < 7; count += 1) await put()
+  expect(Array.from({ length: 30 }, (_, n) => tables.get(`t${n}`))).toEqual(
+    Array.from({ length: 30 }, (_, n) => [2 * n + 1]),
+  )
+})

@@ -73,6 +73,9 @@ export interface CopyOptions {
   readonly onBadRecord?: BadRecordPolicy
 }
 
+/** The start and the end of a read take many statements. After this time, a batch lets the other tables' changes go first. */
+const CHANGING_MS_MAX = 1000
+
 /** The decisions of a sink that keeps a copy: what a record means, who may write a target, and what a failure stops. */
 export class CopyCore {
   readonly missing: MissingRows
@@ -117,6 +120,8 @@ export class CopyCore {
     const records = this.blocked.isEmpty ? batch : [...new Set([...this.blocked.records, ...batch])]
     const stack = records.toReversed()
     const unflushed: SinkRecord[] = []
+    const { clock } = this.#context.platform
+    let changingMs = 0
     while (stack.length > 0) {
       const record = stack.pop()!
       if (this.#settled.has(record) || this.waiting.covers(record)) continue
@@ -128,6 +133,11 @@ export class CopyCore {
       }
       unflushed.push(record)
       if (this.stopped?.covers(record) && !(isBoundary && this.stopped.isRestart(record))) continue
+      if (isBoundary && changingMs > CHANGING_MS_MAX && readAlteredLayout(record.headers) === undefined) {
+        this.waiting.postpone(unflushed.pop()!)
+        continue
+      }
+      const sinceMs = isBoundary ? clock.monotonicMs() : 0
       try {
         const pending = isCompact(record)
           ? this.#open(record, writer).then((events) => pushAll(stack, events.toReversed()))
@@ -140,6 +150,7 @@ export class CopyCore {
         if (error instanceof TableBlockedError) await writer.flush().then(() => this.waiting.wait(record, error))
         else await this.reject(record, writer.classify?.(error, record) ?? { error })
       }
+      if (isBoundary) changingMs += clock.monotonicMs() - sinceMs
       if (writer.isFull?.()) await writer.flush()
     }
     await writer.flush()

@@ -6,12 +6,16 @@ import type { TableBlockedError } from './table-mismatch.ts'
 import { TableWaits } from './table-waits.ts'
 
 const RETRY_MS = 3000
+/** A topic that has to wait again fetches its records again, so only a few continue at a time. */
+const TURNS_MAX = 8
 
 /** The topics whose next record has to change a table that a reader holds on to. Their records stay in Kafka meanwhile. */
 export class WaitingTopics {
   readonly status: TableWaits
   readonly #context: SinkContext
   readonly #paused = new Map<string, { readonly position: PartitionOffset; readonly isDue: () => boolean }>()
+  /** The topics that only wait for their turn, the oldest first. */
+  readonly #postponed = new Map<string, PartitionOffset>()
 
   constructor(context: SinkContext) {
     this.#context = context
@@ -19,7 +23,15 @@ export class WaitingTopics {
   }
 
   covers({ originalTopic }: Pick<SinkRecord, 'originalTopic'>): boolean {
-    return this.#paused.has(originalTopic)
+    return this.#paused.has(originalTopic) || this.#postponed.has(originalTopic)
+  }
+
+  /** Leaves a record and the rest of its topic to a later batch. */
+  postpone(record: SinkRecord): void {
+    const position = positionOf(record)
+    this.#context.pause([position])
+    this.#context.seek([position])
+    this.#postponed.set(position.topic, position)
   }
 
   async wait(record: SinkRecord, { message, isBrief, isOver }: TableBlockedError): Promise<void> {
@@ -57,10 +69,15 @@ export class WaitingTopics {
   /** Call it only after a batch, whose later records would otherwise overtake the one that waits. */
   retryDue(batch: readonly SinkRecord[] = []): void {
     for (const topic of this.status.tables)
-      if (!this.#paused.has(topic) && batch.some(({ originalTopic }) => originalTopic === topic)) this.status.end(topic)
+      if (!this.covers({ originalTopic: topic }) && batch.some(({ originalTopic }) => originalTopic === topic))
+        this.status.end(topic)
     for (const [topic, { position, isDue }] of this.#paused) {
       if (!isDue()) continue
       this.#paused.delete(topic)
+      this.#context.resume([position])
+    }
+    for (const [topic, position] of [...this.#postponed].slice(0, TURNS_MAX)) {
+      this.#postponed.delete(topic)
       this.#context.resume([position])
     }
   }
@@ -68,6 +85,7 @@ export class WaitingTopics {
   release(partitions: readonly TopicPartition[]): void {
     for (const { topic } of partitions) {
       this.#paused.delete(topic)
+      this.#postponed.delete(topic)
       this.status.end(topic)
     }
   }
