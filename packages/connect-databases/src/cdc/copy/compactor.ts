@@ -11,7 +11,7 @@ import type { RowValue } from '../../sql/row-struct.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
 import type { Row } from '../events/struct-reader.ts'
-import { NUMBERED_KEY } from './read-run.ts'
+import { NUMBERED_KEY } from './layout-events.ts'
 
 /** A sink holds a hundred records at a time, and the schema has to be a small part of each. */
 const RECORD_LENGTH_MAX = 64 * 1024

@@ -1,12 +1,14 @@
 /** The events that tell the sinks of a table's columns. */
-import { type Replacement, replacementHeader } from '@ottla/connect/formats'
+import { schemas } from '@ottla/connect'
+import { type Replacement, ROW_NUMBER, replacementHeader } from '@ottla/connect/formats'
 import { alterationHeader, type TableLayout } from '@ottla/connect/internal/changes'
 import type { RowValue } from '../../sql/row-struct.ts'
 import type { CaptureSettings } from '../events/capture-settings.ts'
 import type { ChangeEvent, ChangeEvents } from '../events/change-events.ts'
 import { adjustFieldName } from '../events/names.ts'
 import type { CopySource, DescribedTable, TableAlteration } from './copy-source.ts'
-import { NUMBERED_KEY } from './read-run.ts'
+
+export const NUMBERED_KEY = schemas.struct({ [ROW_NUMBER]: schemas.int64() }, { name: 'ottla.RowNumber' })
 
 export async function describeLayout<Cell>(
   { table, renames }: DescribedTable<Cell>,

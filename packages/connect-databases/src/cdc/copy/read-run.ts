@@ -1,4 +1,3 @@
-import { schemas } from '@ottla/connect'
 import { ROW_NUMBER } from '@ottla/connect/formats'
 import { findReadStep, readStepHeader } from '@ottla/connect/internal/changes'
 import { stringifyExactJson } from '@ottla/java-compat/json'
@@ -8,8 +7,7 @@ import { type Chunk, ChunkWindow, type KeyPosition } from '../signals/chunk-wind
 import type { Compactor } from './compactor.ts'
 import { TableChanged, type TableRead } from './copy-source.ts'
 import type { CopyState, ReadCursor } from './copy-states.ts'
-
-export const NUMBERED_KEY = schemas.struct({ [ROW_NUMBER]: schemas.int64() }, { name: 'ottla.RowNumber' })
+import { NUMBERED_KEY } from './layout-events.ts'
 
 type ReadWindow<Cell> = ChunkWindow<Cell, TableRead<Cell, unknown>>
 

@@ -136,16 +136,16 @@ export async function readShapes(
   const complete = (shape: TableShape): TableShape => ({
     ...shape,
     columns: shape.columns.map(describe),
-    versions: Object.assign({}, shape.versions, ...listDefined(shape).map((oid) => typeVersions.get(oid))),
+    versions: { ...shape.versions, ...Object.fromEntries(listDefined(shape).flatMap((oid) => typeVersions.get(oid)!)) },
   })
   return new Map(shapes.map((shape) => [shape.oid, complete(shape)]))
 }
 
 async function readTypeVersions(client: Session['client'], oids: readonly number[]) {
-  const versions = new Map<number, Record<string, string>>(oids.map((oid) => [oid, {}]))
+  const versions = new Map<number, [string, string][]>(oids.map((oid) => [oid, []]))
   if (versions.size > 0)
     for (const [oid, id, version] of await client.rows(TYPE_VERSIONS, [`{${[...versions.keys()]}}`]))
-      versions.get(Number(oid))![id!] = version!
+      versions.get(Number(oid))!.push([id!, version!])
   return versions
 }
 

@@ -1,4 +1,5 @@
 /** Reduces the changes of a batch to one delete and one upsert for each key, so that a table needs few statements. */
+import { pushAll } from '@ottla/platform'
 import { type Column, type Connection, type KeyColumn, qualifiedName, type SqlValue } from '../../sql/database.ts'
 import type { RowPlan } from './row-plan.ts'
 import { keyOf, type PlannedRow } from './statements.ts'
@@ -10,12 +11,12 @@ const UUID = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/
 
 /** Returns rows that leave their tables as the given ones would. The rows of one table have to be adjacent. */
 export async function reduceRows(rows: readonly PlannedRow[], connection: Connection): Promise<readonly PlannedRow[]> {
-  const parts: (readonly PlannedRow[])[] = []
+  const reduced: PlannedRow[] = []
   for (const part of splitByTable(rows)) {
     const key = isFragmented(part) ? await connection.findSoleKey?.(part[0]!.plan.table) : undefined
-    parts.push(key === undefined ? part : reduceTable(part, key))
+    pushAll(reduced, key === undefined ? part : reduceTable(part, key))
   }
-  return parts.length === 1 ? parts[0]! : ([] as PlannedRow[]).concat(...parts)
+  return reduced
 }
 
 function* splitByTable(rows: readonly PlannedRow[]): Generator<readonly PlannedRow[]> {

@@ -1,5 +1,6 @@
 import { type SinkRecord, schemas } from '@ottla/connect'
 import type { Change, CompactRows } from '@ottla/connect/internal/changes'
+import { pushAll } from '@ottla/platform'
 import { qualifiedName, type TableName } from '../../sql/database.ts'
 import { findCompactCopy } from './compact-copy.ts'
 import type { RowPlan } from './row-plan.ts'
@@ -31,6 +32,13 @@ const workTopicOf = ({ topic, originalTopic }: SinkRecord) => `${topic}\0${origi
 function findDestination(row: SinkRecord, { read, table, mustExist }: TargetCopy): Destination {
   if (read?.mode === 'swap') return { row: { ...row, topic: workTopicOf(row) }, existing: table.work, wasEmpty: true }
   return { row, existing: mustExist ? table.name : undefined, wasEmpty: mustExist && read === undefined }
+}
+
+function drain(tables: Tables): PlannedRow[] {
+  const all: PlannedRow[] = []
+  for (const rows of tables.values()) pushAll(all, rows)
+  tables.clear()
+  return all
 }
 
 /** The rows of a batch. They keep their order within a table, and tables are ordered by their first record. */
@@ -73,10 +81,7 @@ export class RowBuffer {
   }
 
   take(): Record<'rows' | 'keys', PlannedRow[]> {
-    const [rows, keys] = [this.#rows, this.#keys].map((tables) => ([] as PlannedRow[]).concat(...tables.values()))
-    this.#rows.clear()
-    this.#keys.clear()
-    return { rows: rows!, keys: keys! }
+    return { rows: drain(this.#rows), keys: drain(this.#keys) }
   }
 
   #route(record: SinkRecord, row: SinkRecord, change: Change, copy: TargetCopy): void | Promise<void> {
