@@ -32,7 +32,7 @@ export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly Sh
  */
 export async function withSelection<T>(options: SelectionOptions, work: (select: Select) => Promise<T>): Promise<T> {
   const { key, grep, filter: expression, registry, keyType, valueType, readable = false } = options
-  const decode = await createBuiltInDecoder({ keyType, valueType, internalTopics: readable })
+  const decode = await createBuiltInDecoder({ keyType, valueType, internalTopics: readable, compactRows: readable })
   const isTypedKey = key && keyType && matchPrimitive(String(key), keyType)
   const filter = expression === undefined ? undefined : await compiled(expression)
   if (expression !== undefined && seemsToAssign(expression)) printNotice('--filter: a single = assigns; == compares')

@@ -327,8 +327,11 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
       '--from',
       'earliest',
       '-e',
+      '--readable',
     )
-    expect(consumed.out, consumed.err).toContain('\\n2\\t2026-01-01\\ta\\\\t2\\t0.25\\t')
+    expect(consumed.out, consumed.err).toContain(
+      '{"op":"r","row":{"id":"2","day":"2026-01-01","note":"a\\t2","total":"0.25"',
+    )
     await succeed('delete', name, '--yes')
   })
 })

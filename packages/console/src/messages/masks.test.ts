@@ -43,3 +43,11 @@ it("hides the same fields in Avro's JSON encoding, which searches see", () => {
   const shown = masked({ ...place, ...parts, avro }, new Set(['email']))
   expect(shown.avro?.standardJson('value')).toBe('{"email":"****","id":1}')
 })
+
+it("hides a database copy's compact record, unless its rows have been decoded", () => {
+  const headers = [{ key: '__ottla.rows', value: Buffer.from('v1') }]
+  const record = { ...place, headers, value: Buffer.from('{"payload":{"rows":"7\\t4111\\n"}}') }
+  expect(String(masked(record, fields).value)).toBe('****')
+  const decoded = { ...record, valueJson: '{"id":"7","card":"4111"}', valueFormat: 'json' } as const
+  expect(String(masked(decoded, fields).value)).toBe('{"id":"7","card":"****"}')
+})

@@ -56,7 +56,9 @@ export function masked(record: ShownRecord, fields: ReadonlySet<string>): Masked
 function maskFields(record: MaskedRecord, fields: ReadonlySet<string>): MaskedRecord {
   if (fields.size === 0 || record.isControl) return record
   const key = maskedPart(record.key, record.keyJson, fields)
-  const value = maskedPart(record.value, record.valueJson, fields)
+  // The lines of a database copy's compact record do not name their columns, unless they have been decoded.
+  const hasLines = record.valueFormat !== 'json' && record.headers.some((header) => header.key === '__ottla.rows')
+  const value = hasLines ? record.value && MASK_BYTES : maskedPart(record.value, record.valueJson, fields)
   const headers = record.headers.map((header) => {
     const isHidden = header.value !== null && fields.has(plainName(header.key))
     const hidden = isHidden ? MASK_BYTES : maskedPart(header.value, undefined, fields)
@@ -67,7 +69,7 @@ function maskFields(record: MaskedRecord, fields: ReadonlySet<string>): MaskedRe
     ...record,
     ...(key && { key, keyJson: undefined }),
     ...(value && { value, valueJson: undefined }),
-    ...(record.avro && { avro: maskedAvro(record, record.avro, fields) }),
+    ...(record.avro && { avro: hasLines ? undefined : maskedAvro(record, record.avro, fields) }),
     headers,
     isMasked: true,
   }

@@ -89,7 +89,12 @@ export class Selection {
         'A topic with masked fields cannot be read as numbers or UUIDs, which could show the hidden bytes',
       )
     }
-    const decoder = await createBuiltInDecoder({ keyType, valueType, internalTopics: topic.startsWith('__') })
+    const decoder = await createBuiltInDecoder({
+      keyType,
+      valueType,
+      internalTopics: topic.startsWith('__'),
+      compactRows: true,
+    })
     const selection = new Selection(query, sources, decoder)
     for (const part of ['key', 'value'] as const) await selection.#assumeProtobuf(part, sources)
     if (query.filter) {

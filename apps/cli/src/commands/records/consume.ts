@@ -82,7 +82,7 @@ export function consumeCommand(): Command {
     .addOption(includeOption())
     .option(
       '--readable',
-      'show Avro decimals, times and nullable fields in human-readable form, and decode records of internal topics; ' +
+      'show Avro decimals, times and nullable fields in human-readable form, and decode records of internal topics and the compact ones of a sync; ' +
         'the default on a terminal, with -o value or table',
     )
     .option('--no-readable', 'print the same output on a terminal as in a pipe')
