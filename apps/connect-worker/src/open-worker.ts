@@ -1,6 +1,7 @@
 import { exitCode } from '@ottla/app-kit/exit-code'
 import { createProcessLogger, logLevel } from '@ottla/app-kit/log-level'
 import { InputError } from '@ottla/app-kit/user-errors'
+import { startWithDefaults } from '@ottla/app-kit/wait-for-kafka'
 import { ConnectError, type Properties } from '@ottla/connect'
 import { guardProcess, type RunningWorker, startWorker, type WorkerOptions } from '@ottla/connect/worker'
 import { ConfigProviderError, MetricRegistry, NetworkError, type Platform } from '@ottla/platform'
@@ -13,7 +14,9 @@ type ProgramOptions = Omit<WorkerOptions, 'properties'> & { readonly platform: P
 export function openWorker(
   options: Pick<WorkerOptions, 'properties' | 'connection' | 'mode' | 'authenticate'>,
 ): Promise<RunningWorker> {
-  return openInProgram(options.properties, (ofProgram) => startWorker({ ...options, ...ofProgram }))
+  return openInProgram(options.properties, (ofProgram) =>
+    startWithDefaults(options.properties.defaults, () => startWorker({ ...options, ...ofProgram })),
+  )
 }
 
 /**

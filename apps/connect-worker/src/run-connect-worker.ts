@@ -59,7 +59,7 @@ async function create(
 }
 
 function workerProperties(
-  { bootstrapServer, listen }: WorkerArguments,
+  { bootstrapServer, listen, defaults }: WorkerArguments,
   written: Properties,
   connection: Properties,
 ): Properties {
@@ -68,6 +68,7 @@ function workerProperties(
   const protocol = /^https:/i.test(written.listeners ?? '') ? 'https' : 'http'
   return {
     ...withUsersFile(written, process.env),
+    ...(defaults && { defaults }),
     'bootstrap.servers': bootstrapServer ?? written['bootstrap.servers'] ?? connection['bootstrap.servers'],
     listeners: listen === undefined ? written.listeners : `${protocol}://${listen}`,
   }

@@ -3,6 +3,7 @@ import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { UsageError } from '@ottla/app-kit/user-errors'
+import { startWithDefaults } from '@ottla/app-kit/wait-for-kafka'
 import { type RunningMirrorMaker, startMirrorMaker } from '@ottla/connect-mirror'
 import { type FastifyInstance, HttpServer } from '@ottla/http-server'
 import { MetricRegistry } from '@ottla/platform'
@@ -21,7 +22,9 @@ export async function runMirrorMaker(file: string, { clusters, listen }: MirrorA
   if (listen !== undefined && address === undefined) throw new UsageError(`${listen} is not a valid HOST:PORT`)
   const properties = readProperties(file)
   const { mirror, server } = await openInProgram(properties, async ({ exposeMetrics, ...options }) => {
-    const started = await startMirrorMaker({ ...options, properties, clusters })
+    const started = await startWithDefaults(properties.defaults, () =>
+      startMirrorMaker({ ...options, properties, clusters }),
+    )
     const { clock, logger } = options.platform
     const routes = (routed: FastifyInstance) => {
       // The workers' own metrics are omitted, because their labels do not distinguish the flows.

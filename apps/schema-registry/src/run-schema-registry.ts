@@ -1,10 +1,9 @@
-import { once } from 'node:events'
 import { type ClusterAccess, clientOptionsOf } from '@ottla/app-kit/cluster-access'
 import { KEYSTORE_SETTING } from '@ottla/app-kit/confluent-settings'
 import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import { untilStopped } from '@ottla/app-kit/stop-signal'
+import { serveUntilStopped } from '@ottla/app-kit/wait-for-kafka'
 import { enforceFileSecurity } from './file-security.ts'
 import { openRegistry, type SchemaRegistryPlace } from './open-registry.ts'
 import { parseRegistrySettings } from './registry-file.ts'
@@ -33,10 +32,9 @@ export async function runSchemaRegistry(
   const logger = createProcessLogger()
   if (ignored.length > 0) logger.warn({ settings: ignored }, 'this registry ignores some settings')
   limitHeapGrowth()
-  await untilStopped(async (stop) => {
-    const registry = await openRegistry(options, { ...clientOptionsOf(options), ...access, ...servers }, logger)
-    process.stdout.write(`schema registry on ${registry.url}, topic ${options.topic}\n`)
-    if (!stop.aborted) await once(stop, 'abort')
-    await registry.stop()
-  })
+  await serveUntilStopped(
+    given.defaults,
+    () => openRegistry(options, { ...clientOptionsOf(options), ...access, ...servers }, logger),
+    ({ url }) => `schema registry on ${url}, topic ${options.topic}`,
+  )
 }

@@ -1,8 +1,5 @@
 import { once } from 'node:events'
-import { isRetriableError } from '@ottla/client'
-import { ConnectionError } from '@ottla/client/connection'
-import { backoffAfter, type Logger } from '@ottla/platform'
-import { KafkaError } from '@ottla/protocol'
+import type { Logger } from '@ottla/platform'
 import { exitCode } from './exit-code.ts'
 import { limitHeapGrowth } from './heap-growth.ts'
 import { whenParentEnds } from './parent-watch.ts'
@@ -15,7 +12,7 @@ import { reachableAddressOf } from './settings/listen-address.ts'
 import { createProcessLogger } from './settings/log-level.ts'
 import { reportSettingsFile } from './settings/settings-file.ts'
 import { onStopSignal } from './signal-listener.ts'
-import { sleepUnlessStopped } from './stop-signal.ts'
+import { retryUntilKafkaIsUp } from './wait-for-kafka.ts'
 
 export interface StartContext {
   /** The app's settings, without `metrics.listen`. The app may modify this map. */
@@ -25,8 +22,6 @@ export interface StartContext {
   /** Repeats `attempt` for as long as it fails because the cluster is not up. */
   waitForKafka<T>(attempt: () => Promise<T>): Promise<T>
 }
-
-const BACKOFF = { backoffMs: 250, backoffMaxMs: 5_000 }
 
 /** Runs an HTTP app until the process exits, with health probes and signal handling. */
 export async function serveApp(
@@ -87,32 +82,4 @@ function stopOnSignals(logger: Logger): AbortSignal {
   })
   whenParentEnds(() => stop.abort())
   return stop.signal
-}
-
-export async function retryUntilKafkaIsUp<T>(
-  attempt: () => Promise<T>,
-  stop: AbortSignal,
-  onWait: (error: Error) => void,
-): Promise<T> {
-  for (let failureCount = 1; ; failureCount += 1) {
-    try {
-      return await attempt()
-    } catch (error) {
-      if (!isClusterDown(error)) throw error
-      onWait(error as Error)
-      await sleepUnlessStopped(backoffAfter(failureCount, BACKOFF), stop)
-      if (stop.aborted) throw error
-    }
-  }
-}
-
-/**
- * Whether an error means that the cluster is not up yet. TLS and authentication failures do not count, since waiting
- * would only hide them.
- */
-function isClusterDown(error: unknown): boolean {
-  if (error instanceof ConnectionError && (error.kind === 'tls' || error.kind === 'login')) return false
-  // While a cluster is starting, this error means that not enough brokers have registered yet.
-  if (error instanceof KafkaError && error.errorName === 'INVALID_REPLICATION_FACTOR') return true
-  return error instanceof Error && (isRetriableError(error) || isClusterDown(error.cause))
 }

@@ -3,8 +3,8 @@ import type { WorkerArguments } from 'ottla-connect/run-connect-worker'
 import type { MirrorArguments } from 'ottla-connect/run-mirror-maker'
 import * as manage from '../connect-worker/manage-connectors.ts'
 import { newConnector } from '../connect-worker/scaffold/new-connector.ts'
-import { accessOptions } from '../connection/cluster-access.ts'
 import type { ConnectAccess } from '../connection/connect-api.ts'
+import { serverOptions } from '../connection/server-options.ts'
 import { outputOption } from '../output/format.ts'
 import { serviceProfileOption } from '../profile/service-profile.ts'
 import { confirmOptions, withConfirmation } from '../prompts/confirm.ts'
@@ -72,7 +72,7 @@ function mirrorCommand(command: Command): Command {
 
 /** Defines a command that runs a worker. The worker's code is imported lazily, so that other commands start faster. */
 function workerCommand(command: Command, mode?: WorkerArguments['mode']): Command {
-  return accessOptions(command)
+  return serverOptions(command)
     .description('Run a Connect worker until stopped.')
     .argument('<worker.properties>', "the worker's settings")
     .argument('[connector...]', 'for a standalone worker, one properties or JSON file per connector')

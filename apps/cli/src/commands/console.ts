@@ -1,17 +1,16 @@
-import { once } from 'node:events'
 import { parseListenAddress } from '@ottla/app-kit/listen-address'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { Command } from 'commander'
 import { addConsoleFlags, type ConsoleFlags } from 'ottla-console/console-flags'
-import { accessOptions, type ClusterAccess, LOCAL_BROKER } from '../connection/cluster-access.ts'
+import { type ClusterAccess, LOCAL_BROKER } from '../connection/cluster-access.ts'
+import { serverOptions } from '../connection/server-options.ts'
 import { UsageError } from '../errors/user-errors.ts'
 
 type ConsoleCommandOptions = ClusterAccess & ConsoleFlags & { readonly listen: string }
 
 /** `ottla console`. */
 export function consoleCommand(): Command {
-  const command = accessOptions(new Command('console'))
+  const command = serverOptions(new Command('console'))
     .description('Serve the web console for any Kafka cluster, until stopped.')
     .option('--listen <host:port>', 'the address to listen on', '127.0.0.1:8080')
   return addConsoleFlags(command)
@@ -40,11 +39,11 @@ async function runConsole(options: ConsoleCommandOptions): Promise<void> {
   const servers = options.bootstrapServer ?? given['bootstrap.servers'] ?? LOCAL_BROKER
   const { openConsole } = await import('ottla-console/open-console')
   const { limitHeapGrowth } = await import('@ottla/app-kit/heap-growth')
+  const { serveUntilStopped } = await import('@ottla/app-kit/wait-for-kafka')
   limitHeapGrowth()
-  await untilStopped(async (stop) => {
-    const running = await openConsole({ listener, settings: { ...given, 'bootstrap.servers': servers } }, options)
-    process.stdout.write(`console on ${running.url}\n`)
-    if (!stop.aborted) await once(stop, 'abort')
-    await running.stop()
-  })
+  await serveUntilStopped(
+    options.defaults,
+    () => openConsole({ listener, settings: { ...given, 'bootstrap.servers': servers } }, options),
+    ({ url }) => `console on ${url}`,
+  )
 }

@@ -1,11 +1,11 @@
 import { Command } from 'commander'
 import type { RestOptions } from 'ottla-rest-proxy/rest-settings'
-import { accessOptions } from '../connection/cluster-access.ts'
+import { serverOptions } from '../connection/server-options.ts'
 import { collectValues } from '../flags/value-parsers.ts'
 
 /** `ottla rest`. The implementation is imported lazily, so that other commands start faster. */
 export function restCommand(): Command {
-  return accessOptions(new Command('rest'))
+  return serverOptions(new Command('rest'))
     .description("Serve a cluster over HTTP: Confluent's REST API v2 and v3, server-sent events and WebSocket.")
     .argument('[kafka-rest.properties]', "Confluent's configuration file; options take precedence over it")
     .option('--listen <host:port>', 'the address to listen on; defaults to 127.0.0.1:8082')

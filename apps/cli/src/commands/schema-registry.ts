@@ -1,11 +1,12 @@
 import { Command, Option } from 'commander'
 import type { SchemaRegistryPlace } from 'ottla-schema-registry/run-schema-registry'
-import { accessOptions, type ClusterAccess } from '../connection/cluster-access.ts'
+import type { ClusterAccess } from '../connection/cluster-access.ts'
+import { serverOptions } from '../connection/server-options.ts'
 
 /** `ottla schema-registry start`. The implementation is imported lazily, so that other commands start faster. */
 export function schemaRegistryCommand(): Command {
   const registry = new Command('schema-registry').description('Run a Schema Registry.')
-  accessOptions(registry.command('start'))
+  serverOptions(registry.command('start'))
     .description('Start a registry for Avro, JSON and Protobuf schemas, and run until stopped.')
     .argument('[schema-registry.properties]', "Confluent's configuration file; options take precedence over it")
     .option('--listen <host:port>', 'the address to listen on', '127.0.0.1:8081')

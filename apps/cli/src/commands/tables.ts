@@ -1,5 +1,5 @@
 import { Command, Option } from 'commander'
-import { accessOptions } from '../connection/cluster-access.ts'
+import { serverOptions } from '../connection/server-options.ts'
 import { collectValues, integerAtLeast, milliseconds, settings } from '../flags/value-parsers.ts'
 import { outputOption } from '../output/format.ts'
 import { serviceProfileOption } from '../profile/service-profile.ts'
@@ -78,7 +78,7 @@ export function tablesCommand(): Command {
 }
 
 function addStart(tables: Command): void {
-  accessOptions(tables.command('start'))
+  serverOptions(tables.command('start'))
     .description('Run the table server, with the built-in REST catalog, until stopped.')
     .argument('[tables.properties]', "the settings for every table's connector, including iceberg.catalog.*")
     .option('--warehouse <location>', 'a directory that all workers share, or a bucket such as s3://lake/tables')

@@ -1,4 +1,3 @@
-import { once } from 'node:events'
 import { resolve } from 'node:path'
 import { type ClusterAccess, LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
 import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
@@ -7,9 +6,9 @@ import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { isRegistrySetting, omitRegistrySecrets, toConverterSettings } from '@ottla/app-kit/registry-settings'
 import type { RunningServer } from '@ottla/app-kit/running-server'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
-import { untilStopped } from '@ottla/app-kit/stop-signal'
 import { readTlsFiles, type TlsFiles } from '@ottla/app-kit/tls-files'
 import { InputError, UsageError } from '@ottla/app-kit/user-errors'
+import { serveUntilStopped } from '@ottla/app-kit/wait-for-kafka'
 import { settingsByOwner } from '@ottla/client'
 import { MetricRegistry, NetworkError } from '@ottla/platform'
 import { nodePlatform } from '@ottla/platform/node'
@@ -34,7 +33,7 @@ const WAREHOUSE = 'iceberg.catalog.warehouse'
 
 /** Runs the table server until it receives a signal. */
 export async function serveTables(file: string | undefined, options: ServeOptions): Promise<void> {
-  const { warehouse, registry, bootstrapServer, connect } = options
+  const { warehouse, registry, bootstrapServer, connect, defaults } = options
   const read = (path: string | undefined) =>
     Object.fromEntries(path === undefined ? [] : readSettingsFile(path).entries)
   const listener = parseListenAddress(options.listen)
@@ -46,7 +45,7 @@ export async function serveTables(file: string | undefined, options: ServeOption
   const plan: TablesPlan = {
     listener,
     connectUrl: connect,
-    settings: { ...read(file), ...(warehouse && { [WAREHOUSE]: warehouse }) },
+    settings: { ...read(file), ...(warehouse && { [WAREHOUSE]: warehouse }), ...(defaults && { defaults }) },
     access: {
       'bootstrap.servers': LOCAL_BROKER,
       ...read(options.commandConfig),
@@ -69,16 +68,17 @@ export async function serveTables(file: string | undefined, options: ServeOption
     )
   }
   limitHeapGrowth()
-  await untilStopped(async (stop) => {
-    const server = await openTables(plan).catch((cause: unknown) => {
+  const start = () =>
+    openTables(plan).catch((cause: unknown) => {
       throw cause instanceof NetworkError
         ? new InputError(`${cause.message}; use --listen for another address`, { cause })
         : cause
     })
-    process.stdout.write(`Table server on ${server.url} for ${plan.access['bootstrap.servers']}\n`)
-    if (!stop.aborted) await once(stop, 'abort')
-    await server.stop()
-  })
+  await serveUntilStopped(
+    plan.settings.defaults,
+    start,
+    ({ url }) => `Table server on ${url} for ${plan.access['bootstrap.servers']}`,
+  )
 }
 
 /** Starts the table server on the real platform. */

@@ -7,6 +7,8 @@ export interface ClusterAccess {
   /** `null` if the user gave no address. */
   readonly bootstrapServer: string | null
   readonly commandConfig?: string
+  /** The name of the defaults, which only the commands that run a server take. */
+  readonly defaults?: string
   /** The command's own client options, which the settings file overrides. */
   readonly clientDefaults?: ClientOptions
 }
