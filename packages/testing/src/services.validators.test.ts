@@ -206,3 +206,43 @@ it.each([
   await read()
   expect(warn.mock.calls).toEqual(Array(count).fill([expect.stringContaining('orders'), { code: 'OTTLA_DIGITS_LOST' }]))
 })
+
+it('tells dates from timestamps that are strings in a member of a union', async () => {
+  const schema = z.union([z.object({ placedAt: z.date(), note: z.iso.datetime() }), z.object({ total: z.number() })])
+  expect((await pass(plain(schema), order)).read).toEqual({ placedAt, note: order.note })
+})
+
+it('rejects a date that a consumer would replace with a fallback, but not one whose transform varies', async () => {
+  const toMs = z.date().transform((date) => date.getTime())
+  await expect(pass(plain(z.object({ placedAt: toMs.catch(0) })), order)).rejects.toThrow(
+    'placedAt: consumers would not get',
+  )
+  let count = 0
+  expect((await pass(plain(z.object({ placedAt: toMs.transform(() => ++count) })), order)).text).toContain(order.note)
+})
+
+it('writes no undeclared property of a union that ArkType 2 cannot strip', async () => {
+  const union = type({ code: 'string' }).or({ coupon: 'string' })
+  const onDeepUndeclaredKey = () => {
+    throw Object.assign(new Error('An unordered union is indeterminate'), { name: 'ParseError' })
+  }
+  const schema = { '~standard': union['~standard'], onDeepUndeclaredKey }
+  expect((await pass(plain(schema), order)).text).toBe('{"code":"ABC"}')
+})
+
+it('rejects an input that its registered schema does not allow with safe-v2', async () => {
+  const schema = z.preprocess(
+    (input) => ({ code: Object(input).code ?? Object(input).id }),
+    z.object({ code: z.string() }),
+  )
+  const serde = jsonSchema({ registry, schema, defaults: 'safe-v2' })
+  await expect(pass(serde, { id: 'ABC' })).rejects.toThrow("has 'id'")
+  expect((await pass(serde, { code: 'ABC' })).read).toEqual({ code: 'ABC' })
+})
+
+it("writes the properties of ArkType's index signature", async () => {
+  expect((await pass(plain(type({ code: 'string', '[string]': 'unknown' })), { code: 'A', more: 1 })).read).toEqual({
+    code: 'A',
+    more: 1,
+  })
+})

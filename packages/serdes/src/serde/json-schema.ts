@@ -29,6 +29,11 @@ export interface JsonSchemaOptions extends SchemaOptions {
    * Otherwise only its JSON Schema is checked. It is on with the safe defaults.
    */
   readonly usesValidator?: boolean
+  /**
+   * With `usesValidator`, whether a written value must also match the registered JSON Schema. One that is valid only after
+   * `coerce` or `preprocess` does not, and other languages could not read it. It is on with `safe-v2`.
+   */
+  readonly checksRegistered?: boolean
 }
 
 /** A schema from zod or another library that implements Standard JSON Schema. */
@@ -100,24 +105,26 @@ class JsonFormat implements Format {
   readonly needsCopies = true
   readonly #given: GivenSchema | undefined
   readonly #givenType: (() => Promise<JsonType>) | undefined
-  readonly #compile: (schema: SchemaText) => Promise<JsonType>
+  readonly #compile: (schema: SchemaText, isChecked?: boolean) => Promise<JsonType>
+  readonly #checksWrites: boolean
   readonly #checkRounding = createRoundingCheck()
 
   constructor(options: JsonSchemaOptions, formerText?: GivenSchema['formerText']) {
     const text = givenText(options, 'JSON')
     const { registry, isValidated = true, isFormatChecked = false } = options
-    this.#compile = async (schema) => {
+    this.#checksWrites = options.checksRegistered === true && formerText !== undefined
+    this.#compile = async (schema, isChecked = false) => {
       const type = await compileJsonSchema(schema, registry, isFormatChecked)
       // A validator replaces only its own schema, and not another one of the registry with which values are written.
       const isOther = formerText !== undefined && schema !== text
-      return isValidated || isOther ? type : { ...type, problemOf: () => undefined }
+      return isValidated || isOther || isChecked ? type : { ...type, problemOf: () => undefined }
     }
     if (text === undefined) return
     const type = once(() => this.#compile(text))
     this.#givenType = type
     this.#given = {
       recordName: async () => titleOf(text),
-      encoder: async () => new JsonEncoder(await type()),
+      encoder: async () => new JsonEncoder(await (this.#checksWrites ? this.#compile(text, true) : type())),
       text: async () => text,
       formerText,
     }
@@ -132,7 +139,7 @@ class JsonFormat implements Format {
   }
 
   async encoder(schema: SchemaText): Promise<Encoder> {
-    return new JsonEncoder(await this.#compile(schema))
+    return new JsonEncoder(await this.#compile(schema, this.#checksWrites))
   }
 
   async decoder(schema: SchemaText, _path: MessagePath, target?: ReadTarget): Promise<Decoder> {

@@ -67,7 +67,7 @@ const optionNames = [
   ...['isChecked', 'schemaIdIn', 'rules', 'schema', 'references', 'subjects', 'subjectsOtherwise', 'kafkaClusterId'],
   // The options of all formats are accepted, because one object may configure several serdes.
   ...['longs', 'logicalTypes', 'message', 'importSubjects', 'isValidated', 'isFormatChecked', 'unknownProperties'],
-  ...['defaults', 'usesValidator'],
+  ...['defaults', 'usesValidator', 'checksRegistered'],
 ]
 
 /** Adds the selected defaults. Throws a `TypeError` for an option whose name resembles a known one, because it would be ignored. */

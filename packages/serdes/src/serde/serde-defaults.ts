@@ -12,4 +12,10 @@ export const serdeDefaults: DefaultsTables = {
       risk: '`jsonSchema` only converts a zod schema, so its refinements and transforms do not run, and undeclared properties are written.',
     },
   },
+  'safe-v2': {
+    checksRegistered: {
+      value: true,
+      risk: '`jsonSchema` writes a value that only `coerce` or `preprocess` makes valid, although its registered schema rejects it.',
+    },
+  },
 }

@@ -1,4 +1,4 @@
-import { types } from 'node:util'
+import { isDeepStrictEqual, types } from 'node:util'
 import {
   andThen,
   type Container,
@@ -14,6 +14,8 @@ const TIMESTAMP = /^((?:\d{4}|[+-]\d{6})-\d\d-\d\d)T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z
 const BELOW_MILLISECONDS = /\.\d{3}0*[1-9]/
 /** Each round lets one more stage of a pipe see its dates. The limit also bounds the cost of an invalid record. */
 const ROUNDS_MAX = 100
+/** Each further name doubles the validations of an invalid record. */
+const MIXED_NAMES_MAX = 5
 
 /** Called for a timestamp that has more digits than its `Date`. */
 type OnCut = () => void
@@ -27,54 +29,86 @@ export function validateWithDates(value: unknown, validate: Validate, onCut?: On
     if (result.issues === undefined || round === ROUNDS_MAX) return result
     const root = { value }
     // A union reports one issue for all of its members, so look inside only if no issue names a timestamp itself.
-    const named = Array.from(result.issues).filter((issue) => reviveAt(root, issue, false, onCut))
-    if (
-      named.length === 0 &&
-      Array.from(result.issues).filter((issue) => reviveAt(root, issue, true, onCut)).length === 0
-    )
-      return result
+    const issues = Array.from(result.issues)
+    const named = issues.filter((issue) => findTimestamps(root, issue, false).length > 0)
+    const isDeep = named.length === 0
+    const timestamps = (isDeep ? issues : named).flatMap((issue) => findTimestamps(root, issue, isDeep))
+    if (timestamps.length === 0) return result
+    revive(timestamps, () => true)
+    const accept = (next: Validation) => {
+      if (timestamps.some(({ parent, key, text }) => parent[key] !== text && BELOW_MILLISECONDS.test(text))) onCut?.()
+      return next
+    }
     return andThen(validateWithDates(root.value, validate, onCut, round + 1), (next) => {
-      if (next.issues === undefined) return next
-      if (named.length === 0) return result
+      if (next.issues === undefined) return accept(next)
+      if (isDeep) return andThen(trySubsets(root, timestamps, validate), (found) => (found ? accept(found) : result))
       const failing = new Set(Array.from(next.issues, (issue) => pathOf(issue).join('.')))
       return { issues: [...named.filter((issue) => failing.has(pathOf(issue).join('.'))), ...next.issues] }
     })
   })
 }
 
-function reviveAt(root: Container, issue: Issue, isDeep: boolean, onCut?: OnCut): boolean {
+interface Timestamp {
+  readonly parent: Container
+  readonly key: PropertyKey
+  readonly text: string
+  /** The name of its property, or of its array. */
+  readonly name: PropertyKey
+}
+
+/** A member of a union can have both dates and timestamps that are strings, and its issue does not say which are which. */
+function trySubsets(
+  root: Container,
+  timestamps: readonly Timestamp[],
+  validate: Validate,
+): Later<Validation | undefined> {
+  const names = [...new Set(timestamps.map(({ name }) => name))]
+  const attempt = (subset: number): Later<Validation | undefined> => {
+    if (names.length > MIXED_NAMES_MAX || subset >= 2 ** names.length - 1) return undefined
+    revive(timestamps, ({ name }) => (subset & (1 << names.indexOf(name))) !== 0)
+    return andThen(validate(root.value), (result) => (result.issues === undefined ? result : attempt(subset + 1)))
+  }
+  return attempt(1)
+}
+
+function revive(timestamps: readonly Timestamp[], isDate: (timestamp: Timestamp) => boolean): void {
+  for (const one of timestamps) one.parent[one.key] = isDate(one) ? new Date(one.text) : one.text
+}
+
+function findTimestamps(root: Container, issue: Issue, isDeep: boolean): Timestamp[] {
   let parent = root
   let key: PropertyKey = 'value'
   for (const next of pathOf(issue)) {
     const child: unknown = parent[key]
-    if (!isContainer(child) || !Object.hasOwn(child, next)) return false
+    if (!isContainer(child) || !Object.hasOwn(child, next)) return []
     parent = child
     key = next
   }
-  return revive(parent, key, isDeep, onCut)
+  return listTimestamps(parent, key, key, isDeep)
 }
 
-function revive(parent: Container, key: PropertyKey, isDeep: boolean, onCut?: OnCut): boolean {
+function listTimestamps(parent: Container, key: PropertyKey, name: PropertyKey, isDeep: boolean): Timestamp[] {
   const value = parent[key]
-  if (isContainer(value))
-    return isDeep && Object.keys(value).filter((member) => revive(value, member, true, onCut)).length > 0
+  if (isContainer(value)) {
+    const members = isDeep ? Object.keys(value) : []
+    return members.flatMap((member) => listTimestamps(value, member, Array.isArray(value) ? name : member, true))
+  }
   const day = typeof value === 'string' ? TIMESTAMP.exec(value)?.[1] : undefined
   // `Date` would read 30 February as a day in March.
-  if (day === undefined || new Date(day).getUTCDate() !== Number(day.slice(-2))) return false
-  if (BELOW_MILLISECONDS.test(value as string)) onCut?.()
-  parent[key] = new Date(value as string)
-  return true
+  if (day === undefined || new Date(day).getUTCDate() !== Number(day.slice(-2))) return []
+  return [{ parent, key, name, text: value as string }]
 }
 
-/** Returns the path of a date that the validator keeps for the producer, but that a consumer would not get back. */
-export function findLostDate(input: unknown, output: unknown, read: unknown): string[] | undefined {
-  if (types.isDate(input)) {
-    const isSame = (other: unknown) => types.isDate(other) && other.getTime() === input.getTime()
-    return isSame(output) && !isSame(read) ? [] : undefined
-  }
+/**
+ * Returns the path of a date for which a consumer would get another result than the producer.
+ *
+ * @param again The producer's output of a second validation.
+ */
+export function findLostDate(input: unknown, output: unknown, read: unknown, again: unknown): string[] | undefined {
+  if (types.isDate(input)) return isDeepStrictEqual(output, again) && !isDeepStrictEqual(output, read) ? [] : undefined
   if (!isContainer(input) || !isContainer(output)) return undefined
   for (const key of Object.keys(input)) {
-    const path = findLostDate(input[key], output[key], Object(read)[key])
+    const path = findLostDate(input[key], output[key], Object(read)[key], Object(again)[key])
     if (path !== undefined) return [key, ...path]
   }
   return undefined

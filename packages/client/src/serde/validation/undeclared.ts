@@ -11,14 +11,21 @@ export function removeUndeclared(input: unknown, output: unknown, validate: Vali
   const reduced = keepShared(input, output)
   return andThen(validate(reduced), ({ value, issues }) => {
     if (issues === undefined && isPlainData(output) && isDeepStrictEqual(value, output)) return reduced
-    const reads: Reads = new Map()
-    return andThen(validate(watchReads(input, reads)), (watched) => {
-      if (watched.issues !== undefined)
-        throw new TypeError('the validator rejects a copy of the value: pass plain data')
-      // A validator can pass an object on without looking at all of it.
-      readAll(watched.value, new Set())
-      return keepRead(input, reads)
-    })
+    return removeUnread(input, validate, true)
+  })
+}
+
+/**
+ * Returns a valid input without the properties that its validator never reads.
+ *
+ * @param readsOutput Whether the properties of the output count as read. A validator can pass an object on without looking at all of it.
+ */
+export function removeUnread(input: unknown, validate: Validate, readsOutput: boolean): Later<unknown> {
+  const reads: Reads = new Map()
+  return andThen(validate(watchReads(input, reads)), (watched) => {
+    if (watched.issues !== undefined) throw new TypeError('the validator rejects a copy of the value: pass plain data')
+    if (readsOutput) readAll(watched.value, new Set())
+    return keepRead(input, reads)
   })
 }
 

@@ -14,7 +14,7 @@ import {
   type ValidatedSerde,
   type Validation,
 } from './standard-schema.ts'
-import { removeUndeclared } from './undeclared.ts'
+import { removeUndeclared, removeUnread } from './undeclared.ts'
 
 const ISSUES_MAX = 10
 
@@ -27,15 +27,7 @@ export function withValidator<Input, Output>(
   serde: Serde<unknown>,
 ): ValidatedSerde<Input, Output> {
   const validate = validatorOf(schema)
-  // ArkType keeps undeclared properties unless it is told otherwise.
-  const deleting = (schema as { onDeepUndeclaredKey?(action: 'delete'): StandardSchema }).onDeepUndeclaredKey?.(
-    'delete',
-  )
-  const strip = deleting && validatorOf(deleting)
-  const reduce = (input: unknown, output: unknown) =>
-    strip === undefined
-      ? removeUndeclared(input, output, validate)
-      : andThen(strip(input), (result) => removeUndeclared(input, outputOf(result), strip))
+  const reduce = createReducer(schema, validate)
   const cutting = new LostDigitsWarning('timestamp')
   return {
     schema,
@@ -59,6 +51,25 @@ export function withValidator<Input, Output>(
         ),
       ) as Later<Output>,
   }
+}
+
+/** Returns a function that removes the undeclared properties of an input. */
+function createReducer(
+  schema: StandardSchema,
+  validate: Validate,
+): (input: unknown, output: unknown) => Later<unknown> {
+  const arkType = schema as { onDeepUndeclaredKey?(action: 'delete'): StandardSchema }
+  if (arkType.onDeepUndeclaredKey === undefined) return (input, output) => removeUndeclared(input, output, validate)
+  let strip: Validate
+  try {
+    // ArkType keeps undeclared properties unless it is told otherwise.
+    strip = validatorOf(arkType.onDeepUndeclaredKey('delete'))
+  } catch (error) {
+    // Version 2 cannot delete them from a union whose members have no field that tells them apart.
+    if (!(error instanceof Error && error.name === 'ParseError')) throw error
+    return (input) => removeUnread(input, validate, false)
+  }
+  return (input) => andThen(strip(input), (result) => removeUndeclared(input, outputOf(result), strip))
 }
 
 function validatorOf(schema: StandardSchema): Validate {
@@ -96,11 +107,16 @@ function checkReadable(input: unknown, output: unknown, validate: Validate): Lat
     throw new TypeError(problem)
   })
   return andThen(validateWithDates(JSON.parse(text!), validate), (read) => {
-    const lost = findLostDate(input, output, outputOf(read, 'consumers would reject the JSON of this value: '))
-    if (lost !== undefined)
-      throw new TypeError(
-        `${formatPath(lost)}: consumers would not get this Date back; declare the field as a date and nothing else`,
-      )
+    const readOutput = outputOf(read, 'consumers would reject the JSON of this value: ')
+    if (findLostDate(input, output, readOutput, output) === undefined) return undefined
+    // A transform may return another value at each call, and consumers then cannot get the producer's.
+    return andThen(validate(input), ({ value: again }) => {
+      const lost = findLostDate(input, output, readOutput, again)
+      if (lost !== undefined)
+        throw new TypeError(
+          `${formatPath(lost)}: consumers would not get this Date back; declare the field as a date and nothing else`,
+        )
+    })
   })
 }
 
