@@ -97,13 +97,17 @@ function beginTransactions(
     onFatal,
     idleIntervalMs: config.autoCommitIntervalMs,
     partitions: () => assignment.partitions,
+    isFencedByGroup: parts.membership() !== undefined,
     isEnding: () => waiter.isEnding,
     member: () => {
       const membership = parts.membership()
       return membership === undefined ? { groupId } : membership.committer && { groupId, ...membership.committer }
     },
     forgetPosition: (partition) => {
+      if (partition.isLeaving) return
+      const { progress } = partition.position
       partition.moveTo(undefined)
+      progress.isReplacedBySeek = true
       void parts.finder.find()
     },
   })

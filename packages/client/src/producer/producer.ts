@@ -349,6 +349,21 @@ export class Producer {
     return this.#closing === undefined && this.#transactions?.isFenced === false
   }
 
+  /** @internal Whether the producer is fenced after a transaction that had outlasted its timeout. */
+  get hasExpired(): boolean {
+    return this.#closing === undefined && this.#transactions?.hasExpired === true
+  }
+
+  /** @internal Whether the current or last transaction began more than its timeout ago. */
+  get isOverdue(): boolean {
+    return this.#transactional.isOverdue
+  }
+
+  /** @internal Makes an expired producer usable again. The outcome of its last commit stays unknown. */
+  renew(): Promise<void> {
+    return this.#transactional.renew()
+  }
+
   /** @internal Like `transaction`, with the caller's way to commit. */
   async runTransaction<T>(fill: (transaction: Transaction) => Promise<T>, commit: () => Promise<void>): Promise<T> {
     if (this.#isAbortOwed) await this.#abortOwn()

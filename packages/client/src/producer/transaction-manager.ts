@@ -22,7 +22,7 @@ import {
 } from './transaction-requests.ts'
 
 /**
- * The state of a transactional producer. Any state can change to `fenced`, which is final.
+ * The state of a transactional producer. Any state can change to `fenced`, which only `renew` ends.
  *
  * ```
  * idle ── begin ──▶ open ── commit ──▶ committing ──▶ idle
@@ -66,6 +66,7 @@ export class TransactionManager implements SendGate {
   #error: unknown
   #isV2 = false
   #beganAtMs = 0
+  #hasExpired = false
   /** Whether the coordinator may know this transaction, so that EndTxn is required. */
   #isStarted = false
   /** Whether the coordinator has accepted a partition or a group for this transaction (version 1 only). */
@@ -97,6 +98,30 @@ export class TransactionManager implements SendGate {
 
   get isFenced(): boolean {
     return this.#state === 'fenced'
+  }
+
+  /** Whether the producer was fenced in a transaction that had outlasted its timeout, which explains the fencing. */
+  get hasExpired(): boolean {
+    return this.isFenced && this.#hasExpired
+  }
+
+  /** Whether the current or last transaction began more than its timeout ago. */
+  get isOverdue(): boolean {
+    return this.#expiryHint !== ''
+  }
+
+  /** Starts again as a new producer with this transactional id would, and so fences any other that has it. */
+  async renew(): Promise<void> {
+    const { accumulator, identity } = this.#options
+    await accumulator.flush()
+    await this.#adding
+    identity.replace(await this.identify())
+    this.#toAdd.clear()
+    this.#isStarted = false
+    this.#isAccepted = false
+    this.#needsEpoch = false
+    this.#isEpochOwed = false
+    this.#becomeIdle()
   }
 
   get maySkipRecords(): boolean {
@@ -326,6 +351,10 @@ export class TransactionManager implements SendGate {
       // After a timeout the state is unchanged, so that only the same commit or abort can be retried.
       throw recoveryOf(error) === 'retriable' ? error : this.#handleError(error)
     }
+    this.#becomeIdle()
+  }
+
+  #becomeIdle(): void {
     this.#partitions.clear()
     this.#calls = { count: 0 }
     this.#error = undefined
@@ -413,6 +442,8 @@ export class TransactionManager implements SendGate {
   /** Classifies an error and updates the state: it either fails the transaction or fences the producer. */
   #handleError(error: unknown): unknown {
     const name = error instanceof KafkaError ? error.errorName : undefined
+    const isExpiry = name !== undefined && expiry.has(name) && this.#isStarted && this.isOverdue
+    if (this.#state !== 'fenced') this.#hasExpired = isExpiry
     if (name !== undefined && fencing.has(name)) {
       const text = `another producer with the transactional id ${this.transactionalId} has taken over${this.#expiryHint}`
       this.#state = 'fenced'

@@ -450,3 +450,53 @@ it('reports an outage after a rebalance, while the next call waits for its timeo
     await stage.until(async () => (await committed(client)) === 10)
     expect(consumer.health().status).toBe('working')
   }))
+
+it.each(
+  ['Produce', 'TxnOffsetCommit', 'EndTxn'].flatMap(
+    (api) =>
+      [
+        [api, 0],
+        [api, 1],
+        [api, 5],
+      ] as const,
+  ),
+)(
+  'writes each output once if it is cut off at %s, %i ms after the request, until its transaction has expired',
+  (api, delayMs) =>
+    play(async (stage, client) => {
+      await write(client, 4)
+      const { service, consumer } = join(stage)
+      let cutting: Promise<unknown> | undefined
+      const running = consumer.run({
+        producer: service.producer({ transactionalId: 't' }),
+        onFailure,
+        eachRecord({ value }, transaction) {
+          stage.onSent = (sent) => {
+            if (sent.api === api) cutting ??= stage.world.sleep(delayMs).then(() => stage.cutOff(2, 100_000))
+          }
+          return transaction.send('a', { value })
+        },
+      })
+      await stage.until(() => cutting !== undefined)
+      await Promise.race([running, cutting])
+      await write(client, 2, 4)
+      await Promise.race([running, stage.until(async () => (await committed(client)) === 6, 120_000)])
+      expect(sorted(await readIds(client, 'a'))).toEqual(range(6))
+    }),
+)
+
+it('halves a batch whose handler outlasts the timeout of its transaction', () =>
+  play(async (stage, client) => {
+    await write(client, 4)
+    const { service, consumer } = join(stage)
+    const running = consumer.run({
+      producer: service.producer({ transactionalId: 't' }),
+      onFailure,
+      async eachRecord({ value }, transaction) {
+        await transaction.send('a', { value })
+        await stage.world.sleep(25_000)
+      },
+    })
+    await Promise.race([running, stage.world.sleep(300_000)])
+    expect([sorted(await readIds(client, 'a')), await committed(client)]).toEqual([range(4), 4])
+  }))

@@ -58,6 +58,13 @@ export class Stage {
     return this.#requests.filter((one) => one.api === api)
   }
 
+  /** Cuts off a client, of which the first has the number 1. */
+  async cutOff(clientNumber: number, durationMs: number): Promise<void> {
+    this.world.network.isolate(`client ${clientNumber}`)
+    await this.world.sleep(durationMs)
+    this.world.network.heal()
+  }
+
   /** Waits for a condition and returns the elapsed simulated time. Throws after `limitMs`. */
   async until(isDone: () => boolean | Promise<boolean>, limitMs = 20_000): Promise<number> {
     const startMs = this.world.nowMs

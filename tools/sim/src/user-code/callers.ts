@@ -68,7 +68,7 @@ export const callers: readonly ContractCaller[] = [
   consumerRun('a transaction', true, (consumer, { handle, ...options }, client) =>
     consumer.run({
       ...options,
-      producer: client.producer({ transactionalId: `t-${client.random.integer(1e9)}`, transactionTimeoutMs: 900_000 }),
+      producer: client.producer({ transactionalId: `t-${client.random.integer(1e9)}` }),
       eachRecords: (records, _transaction, { signal }) => handle(records.map(idOf), signal),
     }),
   ),

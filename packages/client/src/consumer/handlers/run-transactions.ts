@@ -20,6 +20,8 @@ interface RunTransactionsOptions {
   partitions(): readonly AssignedPartition[]
   /** Returns undefined while the consumer is not in its group. */
   member(): TransactionGroup | undefined
+  /** Whether the group rejects the offsets of an instance that has been replaced. */
+  readonly isFencedByGroup: boolean
   isEnding(): boolean
   /** Drops a position, so that reading continues at the group's committed offset. */
   forgetPosition(partition: AssignedPartition): void
@@ -43,7 +45,7 @@ const recordErrors: ReadonlySet<string> = new Set([
 export class RunTransactions {
   readonly #options: RunTransactionsOptions
   /** The partitions of a commit whose outcome is unknown. */
-  #uncertain: readonly AssignedPartition[] = []
+  #uncertain: AssignedPartition[] = []
 
   constructor(options: RunTransactionsOptions) {
     this.#options = options
@@ -82,7 +84,19 @@ export class RunTransactions {
 
   /** Only the group knows where to continue after a commit without a response. */
   end(): void {
-    for (const partition of this.#uncertain) this.#options.forgetPosition(partition)
+    for (const partition of this.#uncertain.splice(0)) this.#options.forgetPosition(partition)
+  }
+
+  /** An outage or a slow handler can outlast a transaction, and the brokers then fence its producer. */
+  get #needsRenewal(): boolean {
+    return this.#options.isFencedByGroup && this.#options.producer.hasExpired
+  }
+
+  async #renew(): Promise<void> {
+    await this.#options.producer.renew()
+    if (this.#uncertain.length === 0) return
+    this.end()
+    throw new TransientError('the outcome of an expired transaction is unknown; continuing at the committed offsets')
   }
 
   async #commitHandled(): Promise<void> {
@@ -102,6 +116,7 @@ export class RunTransactions {
   async #transact(offsets: Offsets, fill: (transaction: Transaction) => unknown): Promise<void> {
     const { producer } = this.#options
     try {
+      if (this.#needsRenewal) await this.#renew()
       await producer.runTransaction(
         async (transaction) => {
           await fill(transaction)
@@ -110,11 +125,13 @@ export class RunTransactions {
         () => this.#commit(offsets),
       )
     } catch (error) {
-      const isFatal = this.#uncertain.length > 0 || !producer.canTransact
+      const isFatal = !this.#needsRenewal && (this.#uncertain.length > 0 || !producer.canTransact)
       // At a stop, the client may close the producer first. The next owner continues at the committed offsets.
       if (isFatal && !this.#options.isEnding()) this.#options.onFatal(error)
       if (!isFatal && !isBrokerFailure(error)) throw error
-      throw new TransientError(`the transaction failed: ${messageOf(error)}`, { cause: error })
+      const failure = new TransientError(`the transaction failed: ${messageOf(error)}`, { cause: error })
+      // A timeout halves a batch that is too large for one transaction.
+      throw producer.isOverdue ? Object.assign(failure, { name: 'TimeoutError' }) : failure
     }
     for (const [{ position }, { offset, progress }] of offsets)
       if (position.progress === progress) position.committedOffset = offset
