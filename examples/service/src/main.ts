@@ -13,7 +13,7 @@ database.on('error', (error) => console.warn('lost an idle database connection:'
 
 const client = await connect({
   bootstrapServers: OTTLA_BOOTSTRAP_SERVER,
-  defaults: 'safe-v1',
+  defaults: 'safe-v2',
   prometheus: { host: BIND, port: Number(PORT) },
 })
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => client.close())

@@ -5,7 +5,10 @@ import { type Order, orders } from './schema.ts'
 export function saveOrders(client: Client, save: (orders: Order[]) => Promise<unknown>) {
   return client.consumer({ groupId: 'order-store', topics: [orders] }).run({
     batch: { maxRecords: 500, maxWaitMs: 1000 },
-    eachRecords: (records) => save(records.flatMap(({ value }) => value ?? [])),
+    async eachRecords(records) {
+      const batch = records.flatMap(({ value }) => value ?? []) // a tombstone has no value
+      if (batch.length > 0) await save(batch)
+    },
     onFailure: { deadLetterTopic: 'orders-dead' },
   })
 }

@@ -15,6 +15,7 @@ export const runQuietly: JobEvent = ({ observer }) => observer.watch(3000)
 /** Stops everything, and starts each part well before those that it depends on, which were added to the site first. */
 export const restartAll: JobEvent = async ({ site, observer }) => {
   observer.allowAnyStatus()
+  site.forbidExits()
   const parts = site.partNames.reverse().map((name) => site.disturb(name))
   for (const part of parts) await part.stop()
   for (const part of parts) {
@@ -27,20 +28,32 @@ const nameOrPort = (name: RegExp, { port }: Part) => new RegExp(`${name.source}|
 
 /** Takes a part away. The status must name it, by `cause` or by its port. */
 export function takeAway(name: string, cause: RegExp, durationMs = OUTAGE_MS): JobEvent {
-  return async ({ site, observer }) => {
-    const part = site.disturb(name)
-    observer.allowAnyStatus()
-    await part.stop()
-    await Promise.all([observer.expectStatus(nameOrPort(cause, part)), observer.watch(durationMs)])
-    observer.allowAnyStatus()
-    await part.start()
+  return (scene) => {
+    const part = scene.site.disturb(name)
+    return interrupt(scene, nameOrPort(cause, part), [() => part.stop(), () => part.start()], durationMs)
   }
+}
+
+/** Breaks something that the job needs, and repairs it later. Meanwhile the status must name the cause, and no process may exit. */
+export async function interrupt(
+  { site, observer }: Scene,
+  cause: RegExp,
+  [begin, end]: readonly [() => unknown, () => unknown],
+  durationMs = OUTAGE_MS,
+): Promise<void> {
+  site.forbidExits()
+  observer.allowAnyStatus()
+  await begin()
+  await Promise.all([observer.expectStatus(cause), observer.watch(durationMs)])
+  observer.allowAnyStatus()
+  await end()
 }
 
 /** Takes the registry away. Running parts have cached their schemas, so `restarted` start again during the outage. */
 export function takeRegistryAway(...restarted: string[]): JobEvent {
   return async ({ site, observer }) => {
     observer.allowAnyStatus()
+    site.forbidExits()
     const registry = site.disturb('registry')
     await registry.stop()
     for (const part of restarted.map((name) => site.disturb(name))) {
@@ -83,10 +96,11 @@ export async function restartInTurn({ site, observer }: Scene, ...names: string[
 
 /** Makes a server reject the job's password for 20 seconds. */
 export async function rejectPassword(
-  { observer }: Scene,
+  { site, observer }: Scene,
   password: string,
   setPassword: (password: string) => Promise<unknown>,
 ): Promise<void> {
+  site.forbidExits()
   observer.allowAnyStatus()
   await setPassword('changed-by-mistake')
   await observer.watch(20_000)
@@ -119,3 +133,29 @@ export function addPartitions(topic: string): JobEvent {
     await observer.expectResult(NEW_PARTITIONS_WITHIN_MS)
   }
 }
+
+/** Runs the steps of a migration, while the application goes on writing between them. */
+export async function migrate(
+  { observer }: Scene,
+  query: (sql: string) => Promise<unknown>,
+  steps: readonly string[],
+): Promise<void> {
+  observer.allowAnyStatus()
+  for (const step of steps) {
+    await query(step)
+    await observer.watch(4000)
+  }
+}
+
+/** Adds a column as Django does: with a default for the existing rows, and then as required. */
+export const requireColumn = (table: string) => [
+  `ALTER TABLE ${table} ADD region text DEFAULT 'north'`,
+  `ALTER TABLE ${table} ALTER region SET NOT NULL`,
+]
+
+export const replaceColumn = (table: string, column: string, value = column) => [
+  `ALTER TABLE ${table} ADD replacement text`,
+  `UPDATE ${table} SET replacement = ${value}`,
+  `LOCK ${table}; UPDATE ${table} SET replacement = ${value} WHERE replacement IS DISTINCT FROM ${value};
+   ALTER TABLE ${table} DROP ${column}; ALTER TABLE ${table} RENAME replacement TO ${column}`,
+]

@@ -11,13 +11,24 @@ export const EVENTS = [
   'target-away',
   'store-away',
   'long-outage',
+  'service-hangs',
+  'service-throttles',
+  'unknown-error',
   'kill',
   'rolling-deploy',
+  'deploy-in-long-call',
   'wrong-password',
   'new-secret',
   'new-field',
   'new-field-default',
+  'required-column',
+  'wider-column',
+  'replaced-column',
+  'changed-filter',
+  'new-aggregate',
+  'new-join',
   'more-partitions',
+  'quiet-input',
   'bad-record',
   'backfill',
   'full-disk',
@@ -60,6 +71,7 @@ export function cellsOf<Running extends Watched, Options>(start: (site: Site, op
       })
       await event({ site, observer, job })
       await observer.expectHealthy()
+      site.checkExits()
     }
 }
 
@@ -71,3 +83,18 @@ export const withoutClusterEvents = {
   'lost-disk': CLUSTER_ONLY,
   restore: CLUSTER_ONLY,
 }
+
+const NO_CALLS = "It runs no code of the user's that calls a service."
+
+export const withoutCalls = {
+  'service-hangs': NO_CALLS,
+  'service-throttles': NO_CALLS,
+  'unknown-error': NO_CALLS,
+  'deploy-in-long-call': NO_CALLS,
+}
+
+const NO_QUERY = 'It has no query.'
+
+export const withoutQuery = { 'changed-filter': NO_QUERY, 'new-aggregate': NO_QUERY, 'new-join': NO_QUERY }
+
+export const withoutTimers = { 'quiet-input': 'It has no windows, reminders or delays.' }

@@ -47,19 +47,19 @@ export async function createDatabase(site: Site, server: DatabaseServer, part: '
       return (await pool.query<[string, string]>({ text, rowMode: 'array' })).rows
     }
   }
+  const endSessions = `SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '${name}';`
   return {
     port,
     url: (password = PASSWORD) => `postgresql://${name}:${password}@127.0.0.1:${port}/${name}`,
     openSession,
     query: openSession(name),
     queryAsApplication: openSession(name, BLOCKED_MS_MAX),
+    /** Also ends the job's sessions. With -1, there is no limit. */
+    limitConnections: (count: number) =>
+      server.sql('postgres', `ALTER ROLE ${name} CONNECTION LIMIT ${count}; ${endSessions}`),
     /** Also ends the job's sessions, because an open one never notices a new password. */
     setPassword: (password: string) =>
-      server.sql(
-        'postgres',
-        `ALTER ROLE ${name} PASSWORD '${password}';
-         SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = '${name}';`,
-      ),
+      server.sql('postgres', `ALTER ROLE ${name} PASSWORD '${password}'; ${endSessions}`),
   }
 }
 

@@ -30,7 +30,11 @@ export async function startBroker(site: Site): Promise<string> {
 export async function startRegistry(site: Site): Promise<string> {
   const address = `127.0.0.1:${await freePort()}`
   site.env.OTTLA_REGISTRY = `http://${address}`
-  await site.serve('registry', `ottla schema-registry start --listen ${address}`, `http://${address}/subjects`)
+  await site.serve(
+    'registry',
+    `ottla schema-registry start --defaults safe-v2 --listen ${address}`,
+    `http://${address}/subjects`,
+  )
   return site.env.OTTLA_REGISTRY
 }
 
@@ -48,7 +52,7 @@ export async function startWorker(site: Site, name = 'worker'): Promise<void> {
   ]
   site.write(`${name}.properties`, settings.join('\n'))
   site.env.OTTLA_CONNECT_URL ??= url
-  await site.serve(name, `ottla connect start ${name}.properties`, `${url}/health`)
+  await site.serve(name, `ottla connect start ${name}.properties --defaults safe-v1`, `${url}/health`)
 }
 
 export async function startSqlServer(site: Site, name = 'sql'): Promise<string> {

@@ -8,6 +8,7 @@ import { Supervised } from './supervised.ts'
 export interface Part {
   readonly port?: number | undefined
   readonly output?: string
+  readonly exitCount?: number
   start(): Promise<void>
   ready?(): Promise<void>
   stop(): Promise<void>
@@ -29,6 +30,7 @@ export class Site {
   readonly #cleanups: (() => unknown)[] = []
   #job: Watched | undefined
   #commands = ''
+  #mayExit = true
 
   /** `project` is an installed and built example. */
   constructor(project: string, brokerProgram: BrokerProgram) {
@@ -63,6 +65,16 @@ export class Site {
 
   excuse(name: string): void {
     this.#disturbed.add(name)
+  }
+
+  /** Makes `checkExits` fail if any process of the cell has exited by itself. */
+  forbidExits(): void {
+    this.#mayExit = false
+  }
+
+  checkExits(): void {
+    const exited = this.partNames.filter((name) => this.part(name).exitCount)
+    if (!this.#mayExit && exited.length > 0) throw new Violation(`these processes have exited: ${exited.join(', ')}`)
   }
 
   /** Starts a shell command that keeps running, and waits until `readyUrl` responds with a success. */

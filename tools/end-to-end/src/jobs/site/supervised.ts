@@ -10,6 +10,8 @@ interface Shell {
 /** A process that is started again if it exits by itself, as under systemd or Kubernetes. */
 export class Supervised {
   readonly port: number | undefined
+  /** How often it has exited by itself. */
+  exitCount = 0
   readonly #spawn: () => AppProcess
   readonly #readyUrl: string | undefined
   #process: AppProcess | undefined
@@ -33,7 +35,10 @@ export class Supervised {
       this.#process = this.#spawn()
     }
     ensureRunning()
-    this.#timer = setInterval(ensureRunning, RESTART_INTERVAL_MS)
+    this.#timer = setInterval(() => {
+      if (!this.#process?.isRunning) this.exitCount += 1
+      ensureRunning()
+    }, RESTART_INTERVAL_MS)
   }
 
   async ready(): Promise<void> {

@@ -14,7 +14,7 @@ import {
   takeAway,
   takeRegistryAway,
 } from '../events.ts'
-import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
+import { cellsOf, type Job, type JobEvent, withoutCalls, withoutClusterEvents, withoutTimers } from '../job.ts'
 import { type Row, Violation } from '../observer.ts'
 import { Feed } from '../site/feed.ts'
 import { readHealth, startBroker, startRegistry, startSqlServer, startStore, startWorker } from '../site/servers.ts'
@@ -45,7 +45,7 @@ async function start(site: Site, { ageMs = 0 } = {}) {
     return (await duckdb.read({ catalog, table: 'default.purchases' })).map(toRow)
   }
   let encode = await loadEncoder(site)
-  let channel: string | undefined
+  let channel: string | number | undefined
   let id = 0
   const send = (kind: string) => {
     id += 1
@@ -58,7 +58,7 @@ async function start(site: Site, { ageMs = 0 } = {}) {
   return {
     feed,
     store,
-    async deployProducer(newChannel: string) {
+    async deployProducer(newChannel: string | number) {
       encode = await loadEncoder(site)
       channel = newChannel
     },
@@ -79,7 +79,7 @@ async function startCatalog(site: Site): Promise<string> {
   site.env.OTTLA_TABLES_URL = `http://${address}`
   await site.serve(
     'catalog',
-    `ottla tables start tables.properties --connect "$OTTLA_CONNECT_URL" --listen ${address}`,
+    `ottla tables start tables.properties --defaults safe-v1 --connect "$OTTLA_CONNECT_URL" --listen ${address}`,
     `http://${address}/v1/config`,
   )
   return site.env.OTTLA_TABLES_URL
@@ -104,13 +104,23 @@ function toRow({ ID, KIND, AMOUNT, COUPON, HAPPENED, CHANNEL, _kafka }: TableRow
 
 type ArchiveEvent = JobEvent<Awaited<ReturnType<typeof start>>>
 
-function addField(field: object): ArchiveEvent {
+function addField(field: object, value: string | number = 'phone'): ArchiveEvent {
   return async ({ site, job, observer }) => {
     observer.allowAnyStatus()
     site.edit('event.avsc', '\n  ]', `,\n${JSON.stringify({ name: 'channel', ...field })}\n  ]`)
     await site.run(APPLY)
-    await job.deployProducer('phone')
+    await job.deployProducer(value)
   }
+}
+
+/** Avro promotes an int to a double, so the registry accepts the new schema. */
+const promoteField: ArchiveEvent = async (scene) => {
+  const { site, job, observer } = scene
+  await addField({ type: ['null', 'int'], default: null }, 7)(scene)
+  await observer.expectResult()
+  site.edit('event.avsc', '["null","int"]', '["null","double"]')
+  await site.run(APPLY)
+  await job.deployProducer(7.5)
 }
 
 /** The record is still unreadable after its replay, so it must be set aside a second time. */
@@ -136,6 +146,7 @@ const checkBackfill: ArchiveEvent = async (scene) => {
 }
 
 const cell = cellsOf(start)
+const APPENDS = 'An archive only appends, so a changed query applies to later events.'
 const STORE = /\bstore|s3|bucket/
 
 export const archive: Job = {
@@ -168,9 +179,17 @@ export const archive: Job = {
     }),
     'new-field': cell(addField({ type: ['null', 'string'], default: null })),
     'new-field-default': cell(addField({ type: 'string', default: 'web' })),
+    'required-column': 'The registry rejects that as incompatible.',
+    'wider-column': cell(promoteField),
+    'replaced-column': 'An event cannot be filled in later.',
+    'changed-filter': APPENDS,
+    'new-aggregate': APPENDS,
+    'new-join': APPENDS,
     'more-partitions': cell(addPartitions('events')),
     'bad-record': cell(sendBadEvent),
     backfill: cell(checkBackfill, { ageMs: MONTH_MS }),
+    ...withoutCalls,
+    ...withoutTimers,
     ...withoutClusterEvents,
   },
 }

@@ -16,7 +16,16 @@ import {
   runQuietly,
   takeAway,
 } from '../events.ts'
-import { type Cell, cellsOf, type Job, type JobEvent, type Scene } from '../job.ts'
+import {
+  type Cell,
+  cellsOf,
+  type Job,
+  type JobEvent,
+  type Scene,
+  withoutCalls,
+  withoutQuery,
+  withoutTimers,
+} from '../job.ts'
 import { type Row, Violation } from '../observer.ts'
 import { PASSWORD } from '../site/databases.ts'
 import type { Site } from '../site/site.ts'
@@ -167,6 +176,9 @@ export const cluster: Job = {
     'new-secret': cell(renewCertificates),
     'new-field': NO_SCHEMA,
     'new-field-default': NO_SCHEMA,
+    'required-column': NO_SCHEMA,
+    'wider-column': NO_SCHEMA,
+    'replaced-column': NO_SCHEMA,
     'more-partitions': cell(addPartitions('orders')),
     'bad-record': cell(sendBadOrder),
     backfill: cell(endBackfill, { ageMs: MONTH_MS }),
@@ -177,5 +189,8 @@ export const cluster: Job = {
       return loseDisks(site, ['node-3'])
     }),
     restore,
+    ...withoutCalls,
+    ...withoutQuery,
+    ...withoutTimers,
   },
 }

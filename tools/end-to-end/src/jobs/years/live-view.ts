@@ -1,15 +1,18 @@
 import {
   killEach,
   LONG_OUTAGE_MS,
+  migrate,
   NEW_PARTITIONS_WITHIN_MS,
   rejectPassword,
+  replaceColumn,
+  requireColumn,
   restartAll,
   restartInTurn,
   runQuietly,
   takeAway,
   takeRegistryAway,
 } from '../events.ts'
-import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
+import { cellsOf, type Job, type JobEvent, withoutCalls, withoutClusterEvents, withoutTimers } from '../job.ts'
 import { type Row, Violation } from '../observer.ts'
 import { createDatabase, PASSWORD, startDatabaseServer } from '../site/databases.ts'
 import { readHealth, startBroker, startRegistry, startSqlServer, startWorker } from '../site/servers.ts'
@@ -46,15 +49,18 @@ async function start(site: Site) {
     TARGET_PASSWORD: PASSWORD,
   })
   await site.run(APPLY)
+  /** The queries of the source's own answer, and of the report. */
+  const queries = { expected: REVENUE, report: REPORT }
   return {
+    queries,
     source,
     target,
     shop,
     sqlUrls,
     write: () => shop.step(),
-    expected: () => source.query(REVENUE),
+    expected: () => source.query(queries.expected),
     readers: [
-      { name: 'the report', needs: [], intervalMs: 1000, read: () => target.query(REPORT) },
+      { name: 'the report', needs: [], intervalMs: 1000, read: () => target.query(queries.report) },
       { name: 'the lookup', needs: ['sql', 'broker'], intervalMs: 1000, read: () => lookUp(sqlUrls) },
     ],
     status: () => readHealth(site),
@@ -124,6 +130,53 @@ const fillAndEmptyGroup: ViewEvent = async ({ job, observer }) => {
   await job.source.query('DELETE FROM orders WHERE id = 9')
 }
 
+const migrateShop =
+  (steps: readonly string[]): ViewEvent =>
+  (scene) =>
+    migrate(scene, scene.job.source.query, steps)
+
+const WIDEN = [
+  'ALTER TABLE items ALTER amount TYPE numeric(14, 2)',
+  'UPDATE items SET amount = 12345678901.25 WHERE id = 1',
+]
+
+const changeFilter: ViewEvent = async ({ site, job, observer }) => {
+  observer.allowAnyStatus()
+  site.edit('revenue.sql', '  GROUP BY', '  WHERE amount > 50\n  GROUP BY')
+  await site.run(APPLY)
+  job.queries.expected = REVENUE.replace('GROUP BY', 'WHERE amount > 50 GROUP BY')
+}
+
+const addAggregate: ViewEvent = async ({ site, job, observer }) => {
+  observer.allowAnyStatus()
+  site.edit('revenue.sql', 'AS total', 'AS total, SUM(order_id) AS checksum')
+  await site.run(APPLY)
+  job.queries.expected = REVENUE.replace('sum(amount)::float8', '$&, sum(order_id)')
+  job.queries.report = REPORT.replace('total::float8', "$&, to_jsonb(revenue) ->> 'checksum'")
+}
+
+/** The new table has rows before it is captured, and every item matches one of them. */
+const joinTable: ViewEvent = async ({ site, job, observer }) => {
+  observer.allowAnyStatus()
+  await job.source.query(`
+    CREATE TABLE shops (id bigint PRIMARY KEY); INSERT INTO shops VALUES (1);
+    ALTER TABLE orders ADD shop_id bigint DEFAULT 1; UPDATE orders SET shop_id = 1`)
+  await observer.watch(10_000)
+  site.edit('kafka.yaml', 'public.items\n', 'public.items,public.shops\n')
+  site.edit('kafka.yaml', 'connectors:', '  shop.public.shops: { config: { cleanup.policy: compact } }\nconnectors:')
+  site.edit(
+    'revenue.sql',
+    'CREATE TABLE order_countries AS\n  SELECT orders.pk AS pk, country\n  FROM orders JOIN',
+    `CREATE TABLE shops (pk STRUCT<id BIGINT> PRIMARY KEY, id BIGINT)
+      WITH (KAFKA_TOPIC='shop.public.shops', KEY_FORMAT='JSON', VALUE_FORMAT='AVRO');
+    CREATE TABLE shop_orders AS
+      SELECT orders.pk AS pk, customer_id FROM orders JOIN shops ON STRUCT(id := orders.shop_id) = shops.pk;
+    CREATE TABLE order_countries AS
+      SELECT orders.pk AS pk, country FROM shop_orders orders JOIN`,
+  )
+  await site.run(APPLY)
+}
+
 const cell = cellsOf(start)
 
 export const liveView: Job = {
@@ -158,9 +211,17 @@ export const liveView: Job = {
     }),
     'new-field': cell(addColumn('')),
     'new-field-default': cell(addColumn('NOT NULL DEFAULT 1.50')),
+    'required-column': cell(migrateShop(requireColumn('items'))),
+    'wider-column': cell(migrateShop(WIDEN)),
+    'replaced-column': cell(migrateShop(replaceColumn('customers', 'country'))),
+    'changed-filter': cell(changeFilter),
+    'new-aggregate': cell(addAggregate),
+    'new-join': cell(joinTable),
     'more-partitions': cell(addPartitions),
     'bad-record': cell(writeBadValue),
     backfill: cell(({ job, observer }) => job.shop.backfill().then(() => observer.watch(10_000))),
+    ...withoutCalls,
+    ...withoutTimers,
     ...withoutClusterEvents,
   },
 }

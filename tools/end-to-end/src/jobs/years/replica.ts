@@ -1,6 +1,25 @@
 import { until } from '@ottla/rig'
-import { killEach, LONG_OUTAGE_MS, rejectPassword, restartAll, restartInTurn, runQuietly, takeAway } from '../events.ts'
-import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
+import {
+  killEach,
+  LONG_OUTAGE_MS,
+  migrate,
+  rejectPassword,
+  replaceColumn,
+  requireColumn,
+  restartAll,
+  restartInTurn,
+  runQuietly,
+  takeAway,
+} from '../events.ts'
+import {
+  cellsOf,
+  type Job,
+  type JobEvent,
+  withoutCalls,
+  withoutClusterEvents,
+  withoutQuery,
+  withoutTimers,
+} from '../job.ts'
 import { describeDifference, type Status } from '../observer.ts'
 import { createDatabase, enableTls, PASSWORD, startDatabaseServer } from '../site/databases.ts'
 import { startBroker, startWorker } from '../site/servers.ts'
@@ -84,6 +103,18 @@ const writeBadValue: ReplicaEvent = async ({ site, job: { source, target }, obse
   await site.run('ottla sync repair shop items')
 }
 
+const migrateShop =
+  (steps: readonly string[]): ReplicaEvent =>
+  (scene) =>
+    migrate(scene, scene.job.source.query, steps)
+
+/** The dashboard's view uses `amount`, so PostgreSQL would not let that column change. */
+const WIDEN = [
+  'ALTER TABLE items ADD weight int DEFAULT 1',
+  'ALTER TABLE items ALTER weight TYPE bigint',
+  'UPDATE items SET weight = 5000000000 WHERE id = 1',
+]
+
 const cell = cellsOf(startReplica)
 
 export const replica: Job = {
@@ -118,9 +149,15 @@ export const replica: Job = {
     }),
     'new-field': cell(addColumns('')),
     'new-field-default': cell(addColumns('NOT NULL DEFAULT 1.50')),
+    'required-column': cell(migrateShop(requireColumn('items'))),
+    'wider-column': cell(migrateShop(WIDEN)),
+    'replaced-column': cell(migrateShop(replaceColumn('customers', 'name', 'upper(name)'))),
     'more-partitions': 'Its input is a database, and the sync owns its topics.',
     'bad-record': cell(writeBadValue),
     backfill: cell(({ job, observer }) => job.shop.backfill().then(() => observer.watch(10_000))),
+    ...withoutCalls,
+    ...withoutQuery,
+    ...withoutTimers,
     ...withoutClusterEvents,
   },
 }

@@ -1,17 +1,21 @@
-import { freePort } from '@ottla/rig'
+import { freePort, type Relay } from '@ottla/rig'
 import {
   addPartitions,
   endBackfill,
   expectDeadLetters,
+  interrupt,
   killEach,
   LONG_OUTAGE_MS,
   MONTH_MS,
+  migrate,
   rejectPassword,
+  replaceColumn,
+  requireColumn,
   restartAll,
   restartInTurn,
   takeAway,
 } from '../events.ts'
-import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
+import { cellsOf, type Job, type JobEvent, withoutClusterEvents, withoutQuery, withoutTimers } from '../job.ts'
 import type { Row } from '../observer.ts'
 import { createDatabase, PASSWORD, startDatabaseServer } from '../site/databases.ts'
 import { Feed } from '../site/feed.ts'
@@ -29,7 +33,13 @@ async function startInstance(site: Site, name: string): Promise<string> {
   return `http://127.0.0.1:${port}`
 }
 
-async function start(site: Site, { ageMs = 0 } = {}) {
+/** Most cells hide the driver's errors, like a library that Ottla does not know. */
+async function start(site: Site, { ageMs = 0, showsErrors = false } = {}) {
+  if (!showsErrors) {
+    const hide = ".catch(() => Promise.reject(new Error('the database call has failed')))"
+    site.edit('src/main.ts', 'JSON.stringify(orders)])', `JSON.stringify(orders)])${hide}`)
+    await site.run('tsc --noCheck')
+  }
   const target = await createDatabase(site, await startDatabaseServer(site), 'target', 'shop')
   await target.query(site.read('orders.sql'))
   const bootstrapServers = await startBroker(site)
@@ -100,25 +110,57 @@ const sendBadOrders: ServiceEvent = async (scene) => {
   job.replayed.push(row)
 }
 
+const hangDatabase: ServiceEvent = (scene) => {
+  const relay = scene.site.disturb('target') as Relay
+  return interrupt(scene, /busy|timeout/, [() => relay.silence(), () => relay.stop().then(() => relay.start())], 70_000)
+}
+
+const limitConnections: ServiceEvent = (scene) => {
+  const { limitConnections } = scene.job.target
+  return interrupt(scene, /too many connections/, [() => limitConnections(0), () => limitConnections(-1)])
+}
+
+/** One order takes 25 seconds to save, and both instances are replaced meanwhile. */
+const deployInLongCall: ServiceEvent = async (scene) => {
+  const { site, job, observer } = scene
+  await startInstance(site, 'service-2')
+  await job.target.query(`
+    CREATE FUNCTION dawdle() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(25); RETURN NEW; END';
+    CREATE TRIGGER dawdle AFTER INSERT ON orders FOR EACH ROW WHEN (NEW.cents = 1) EXECUTE FUNCTION dawdle()`)
+  observer.allowAnyStatus()
+  job.feed.send(...job.createOrder({ cents: 1 }))
+  await restartInTurn(scene, 'service', 'service-2')
+}
+
+const migrateOrders =
+  (steps: readonly string[]): ServiceEvent =>
+  (scene) =>
+    migrate(scene, scene.job.target.query, steps)
+
 const cell = cellsOf(start)
+const AS_WRITTEN = { showsErrors: true }
 
 export const service: Job = {
   name: 'service',
   size: { files: ['src/main.ts', 'src/service.ts', 'kafka.yaml'], unit: 'lines', limit: 50 },
   year: {
-    'set-up': cell(({ site }) => site.run('node --test dist/service-test.js')),
+    'set-up': cell(({ site }) => site.run('node --test dist/service-test.js'), AS_WRITTEN),
     restart: cell(restartAll),
     'broker-away': cell(takeAway('broker', /broker|coordinator/)),
     'registry-away': 'It uses no registry.',
     'source-away': 'Its source is a topic, which broker-away covers.',
-    'target-away': cell(takeAway('target', /database/)),
+    'target-away': cell(takeAway('target', /database/), AS_WRITTEN),
     'store-away': 'It uses no object store.',
     'long-outage': cell(takeAway('target', /database/, LONG_OUTAGE_MS)),
+    'service-hangs': cell(hangDatabase),
+    'service-throttles': cell(limitConnections, AS_WRITTEN),
+    'unknown-error': cell(takeAway('target', /database/)),
     kill: cell(killEach),
     'rolling-deploy': cell(async (scene) => {
       await startInstance(scene.site, 'service-2')
       await restartInTurn(scene, 'service', 'service-2')
     }),
+    'deploy-in-long-call': cell(deployInLongCall),
     'wrong-password': cell((scene) => rejectPassword(scene, PASSWORD, scene.job.target.setPassword)),
     'new-secret': cell(async (scene) => {
       await scene.job.target.setPassword('second-secret')
@@ -127,9 +169,14 @@ export const service: Job = {
     }),
     'new-field': cell(addField('text', 'z.string().optional()')),
     'new-field-default': cell(addField("text NOT NULL DEFAULT 'web'", "z.string().default('web')")),
+    'required-column': cell(migrateOrders(requireColumn('orders'))),
+    'wider-column': cell(migrateOrders(['ALTER TABLE orders ALTER cents TYPE numeric(30)'])),
+    'replaced-column': cell(migrateOrders(replaceColumn('orders', 'customer'))),
     'more-partitions': cell(addPartitions('orders')),
     'bad-record': cell(sendBadOrders),
     backfill: cell(endBackfill, { ageMs: MONTH_MS }),
+    ...withoutQuery,
+    ...withoutTimers,
     ...withoutClusterEvents,
   },
 }
