@@ -301,6 +301,9 @@ export class CallRunner<Item> {
     const decision = this.#schedule.onFailed(call, failure, hasWaited, this.#nowMs())
     const { items, obstacle, failureCount, waitCount } = call
     if (obstacle?.reason === 'outage') watch.lastOutage = this.#describe(obstacle)
+    // The calls with the halves may be slow too, and no record is held until the last of them.
+    if (decision === 'split')
+      watch.lastOutage = createHealth('held', `splitting a batch after ${describeFailure(error)}`)
     watch.onDecided(decision, {
       ...(items.length === 1 && this.#caller.locate(items[0]!)),
       ...(waitCount > 0 && { waitCount }),

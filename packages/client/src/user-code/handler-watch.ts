@@ -29,7 +29,7 @@ export class HandlerWatch {
   readonly clock: Clock
   /** The reason for each current wait that is not a runner's, by its owner. */
   readonly obstacles = new Map<object, Health>()
-  /** The outage that the last call met. It outlasts a wait that a rebalance has ended. */
+  /** The outage or failed batch that the last call met. It outlasts a wait that a rebalance has ended. */
   lastOutage: Health | undefined
   /**
    * The dead letters since the last record that could be deserialized. They have their own count, because a whole batch is

@@ -112,7 +112,12 @@ const sendBadOrders: ServiceEvent = async (scene) => {
 
 const hangDatabase: ServiceEvent = (scene) => {
   const relay = scene.site.disturb('target') as Relay
-  return interrupt(scene, /busy|timeout/, [() => relay.silence(), () => relay.stop().then(() => relay.start())], 70_000)
+  return interrupt(
+    scene,
+    /busy|database/,
+    [() => relay.silence(), () => relay.stop().then(() => relay.start())],
+    70_000,
+  )
 }
 
 const limitConnections: ServiceEvent = (scene) => {
