@@ -24,6 +24,7 @@ import { Consumer } from './consumer/consumer.ts'
 import type { ConsumerOptions } from './consumer/consumer-options.ts'
 import { consumerDefaults } from './consumer/consumer-settings.ts'
 import { PartitionReader, type ReadOptions, readOptionNames } from './consumer/partition-reader.ts'
+import type { SendRecord } from './consumer/records/dead-letters.ts'
 import type { RecordOf, TopicSelection } from './consumer/topics.ts'
 import { ClientError, describeError } from './errors.ts'
 import { chooseWorst, createHealth, type Health } from './health.ts'
@@ -127,7 +128,7 @@ export class Client implements Router {
   /** The settings that the application set on the client. The client's producers inherit them. */
   readonly #inherited: SharedSettings
   readonly #producers = new Set<Producer>()
-  readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void>; health?(): Health }>()
+  readonly #consumers = new Set<{ close(options: ConsumerCloseOptions): Promise<void>; health(): Health }>()
   readonly #simpleProducers: SimpleProducers
   readonly #telemetry: Telemetry | undefined
   readonly #clientId: string
@@ -259,7 +260,7 @@ export class Client implements Router {
 
   /** @internal */
   consumersHealth(): Health {
-    return chooseWorst([...this.#consumers].flatMap((consumer) => consumer.health?.() ?? []))
+    return chooseWorst([...this.#consumers].map((consumer) => consumer.health()))
   }
 
   /** The id under which the client pushes metrics (KIP-714); `undefined` if no broker collects them. */
@@ -381,20 +382,23 @@ export class Client implements Router {
     const settings = applyDefaults(consumerDefaults, this.#defaults, options)
     const consumer = new Consumer<RecordOf<Selection, K, V>>(this.cluster, settings, {
       defaults: this.#defaults,
-      send: (topic, record) => {
-        const forward = () =>
-          this.produce(topic, [record]).catch((error: unknown) => {
-            if (!(error instanceof KafkaError) || error.errorName !== 'MESSAGE_TOO_LARGE') throw error
-            // The record may have fitted into its own topic only because its producer had compressed it.
-            return this.produce(topic, [record], { compression: 'gzip' })
-          })
-        // A failed record must not get the trace of the request that has started the consumer.
-        return this.cluster.tracing?.runIn(undefined, forward) ?? forward()
-      },
+      send: this.#forward,
       onClosed: () => this.#consumers.delete(consumer),
     })
     this.#consumers.add(consumer)
     return consumer
+  }
+
+  /** Writes a failed record to a retry or dead letter topic. */
+  readonly #forward: SendRecord = (topic, record) => {
+    const forward = () =>
+      this.produce(topic, [record]).catch((error: unknown) => {
+        if (!(error instanceof KafkaError) || error.errorName !== 'MESSAGE_TOO_LARGE') throw error
+        // The record may have fitted into its own topic only because its producer had compressed it.
+        return this.produce(topic, [record], { compression: 'gzip' })
+      })
+    // A failed record must not get the trace of the request that has started the consumer.
+    return this.cluster.tracing?.runIn(undefined, forward) ?? forward()
   }
 
   /**
@@ -409,6 +413,7 @@ export class Client implements Router {
       this.cluster,
       options,
       onClosed,
+      { defaults: this.#defaults, send: this.#forward, admin: this.admin },
     )
     this.#consumers.add(consumer)
     return consumer

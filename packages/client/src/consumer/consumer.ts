@@ -7,6 +7,7 @@ import { ClientError } from '../errors.ts'
 import type { Health } from '../health.ts'
 import type { Position } from '../position/position.ts'
 import type { OffsetToSend } from '../producer/transaction-requests.ts'
+import type { ExclusiveConsumerRun } from '../user-code/exclusive-options.ts'
 import type { RetryTopic } from '../user-code/failure-policy.ts'
 import { CloseWait, type ConsumerCloseOptions } from './callbacks/close-wait.ts'
 import { Commits, type OffsetToCommit } from './commits.ts'
@@ -156,22 +157,22 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * })
    * ```
    */
-  run(
+  run<const Options>(
     options: RunOptions<RetriedRecord<R>, BatchOf<R>> & {
       readonly producer?: undefined
       readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
-    },
+    } & ExclusiveConsumerRun<Options>,
   ): Promise<void>
   /** Runs in transactions, with retry topics. */
-  run(
+  run<const Options>(
     options: TransactionalRunOptions<RetriedRecord<R>> & {
       readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
-    },
+    } & ExclusiveConsumerRun<Options>,
   ): Promise<void>
   /** Commits each batch's output and offsets in one transaction, and repeats the batch after an abort. */
-  run(options: TransactionalRunOptions<R>): Promise<void>
+  run<const Options>(options: TransactionalRunOptions<R> & ExclusiveConsumerRun<Options>): Promise<void>
   /** Calls a handler for each record or batch of the subscribed topics. */
-  run(options: RunOptions<R, BatchOf<R>>): Promise<void>
+  run<const Options>(options: RunOptions<R, BatchOf<R>> & ExclusiveConsumerRun<Options>): Promise<void>
   run(options: object): Promise<void> {
     return this.#reading.run(options as RunOptions<R, BatchOf<R>>)
   }

@@ -1,10 +1,10 @@
-import { TransientError } from '@ottla/platform'
 import { ClientError } from '../errors.ts'
 import { bytes } from '../serde/index.ts'
 import type { FailurePolicy } from '../user-code/failure-policy.ts'
 import type { ConsumerOptions } from './consumer-options.ts'
 import { DeadLetters, type DeadLettersOptions } from './records/dead-letters.ts'
-import { DeserializerUnavailableError, RecordDecoder, type UndecodableRecords } from './records/record-decoder.ts'
+import { RecordDecoder, type UndecodableRecords } from './records/record-decoder.ts'
+import { createUndecodableSender } from './records/undecodable-sender.ts'
 import type { readSelection, TopicDeserializers } from './topics.ts'
 
 /** Chooses and caches a consumer's record decoder for each topic. */
@@ -72,11 +72,7 @@ export class TopicDecoders {
   }
 
   #deadLettersIn(topic: string, policy: FailurePolicy): UndecodableRecords {
-    const deadLetters = new DeadLetters(topic, policy, this.#sender)
-    return (record, error) =>
-      deadLetters.sendUndecodable(record, error).catch((cause: unknown) => {
-        throw cause instanceof TransientError ? new DeserializerUnavailableError(record, cause) : cause
-      })
+    return createUndecodableSender(new DeadLetters(topic, policy, this.#sender))
   }
 
   #parseUndecodable(given: ConsumerOptions['undecodable']): UndecodableRecords | undefined {

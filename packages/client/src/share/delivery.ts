@@ -1,7 +1,7 @@
 import type { Clock, Timer } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
-import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
+import type { ConsumedRecord, RecordBytes } from '../consumer/records/consumed-record.ts'
 import { describeFailure } from '../describe-failure.ts'
 import { type AcknowledgedRange, type AcknowledgeType, RangeList } from './acknowledgements.ts'
 import type { RetryPolicy } from './retry-policy.ts'
@@ -27,6 +27,8 @@ export interface DeliveryOwner {
 export class Delivery implements Verdicts {
   readonly partition: SharePartition
   readonly records: ShareRecord<unknown, unknown>[] = []
+  /** The raw key and value of each record, for its dead letter. */
+  readonly bytes: RecordBytes[] = []
   /** The number of records that have been passed to the application. */
   handedCount = 0
   /** When the application last took or renewed a record. All times here are on the monotonic clock. */
@@ -91,7 +93,8 @@ export class Delivery implements Verdicts {
     this.#backoffs.clear()
   }
 
-  add(record: ConsumedRecord<unknown, unknown>, deliveryCount: number): void {
+  add(record: ConsumedRecord<unknown, unknown>, deliveryCount: number, bytes: RecordBytes): void {
+    this.bytes.push(bytes)
     this.records.push(new ShareRecord(record, deliveryCount, this, this.records.length))
     this.#verdicts.push(undefined)
     this.#openCount += 1
@@ -105,6 +108,18 @@ export class Delivery implements Verdicts {
     const isFirst = this.#pending.isEmpty
     this.#pending.add(firstOffset, lastOffset, type, this.deliveryLimit === undefined ? undefined : failure)
     if (isFirst) this.#owner.onPending(this)
+  }
+
+  isSettled(start: number, end: number): boolean {
+    for (let index = start; index < end; index += 1) if (this.#verdicts[index] === undefined) return false
+    return true
+  }
+
+  /** Releases the records that the application has not received. */
+  releaseRest(): void {
+    const start = this.handedCount
+    this.handedCount = this.records.length
+    this.settleRange(start, this.handedCount, 'release')
   }
 
   settle(index: number, verdict: Verdict, failure?: Failure): Verdict {

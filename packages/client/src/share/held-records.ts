@@ -24,6 +24,8 @@ export interface HeldRecordsOptions {
   readonly onProgress: () => void
   /** Whether the application has left its loop and may never request the remaining records. */
   readonly isParked: () => boolean
+  /** Whether `run` waits for an outage to end, however long that takes. A lost lock would cost its record an attempt. */
+  readonly isWaiting: () => boolean
 }
 
 /**
@@ -150,7 +152,9 @@ export class HeldRecords implements DeliveryOwner {
   #renewAging(): void {
     const { clock, config, isParked, onDue } = this.#options
     const nowMs = clock.monotonicMs()
+    const isWaiting = this.#options.isWaiting()
     for (const delivery of this.#held) {
+      if (isWaiting) delivery.touchedMs = nowMs
       const isAging = nowMs - delivery.lockedMs >= delivery.lockDurationMs * RENEW_AFTER
       const isIdle = nowMs - delivery.touchedMs >= config.maxPollIntervalMs || (isParked() && !delivery.isInUse)
       // Records that were acquired together share one lock time, so they are all renewed while any of them waits for a

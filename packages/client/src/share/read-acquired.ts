@@ -2,7 +2,7 @@ import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { RecordIterator } from '@ottla/protocol/record'
 import type { Cluster } from '../cluster.ts'
 import { FetchedChunk, type OpenBatch } from '../consumer/fetch/fetched-chunk.ts'
-import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
+import type { ConsumedRecord, RecordBytes } from '../consumer/records/consumed-record.ts'
 import {
   DeserializerUnavailableError,
   isPromise,
@@ -112,16 +112,16 @@ function addRecord(
   decoder: RecordDecoder<unknown, unknown>,
   origin: RecordOrigin,
 ): Promise<Error | undefined> | Error | undefined {
-  const { offset } = cursor
+  const { offset, key, value } = cursor
   try {
     const record = decoder.decode(cursor, origin)
     if (isPromise(record)) {
       return record.then(
-        (decoded) => keep(delivery, offset, decoded, deliveryCount),
+        (decoded) => keep(delivery, offset, decoded, deliveryCount, { key, value }),
         (error: unknown) => giveBack(delivery, offset, error),
       )
     }
-    keep(delivery, offset, record, deliveryCount)
+    keep(delivery, offset, record, deliveryCount, { key, value })
   } catch (error) {
     return giveBack(delivery, offset, error)
   }
@@ -133,10 +133,11 @@ function keep(
   offset: number,
   record: ConsumedRecord<unknown, unknown> | undefined,
   deliveryCount: number,
+  bytes: RecordBytes,
 ): undefined {
   delivery.stalled = undefined
   if (record === undefined) delivery.acknowledge(offset, offset, 'reject', 'The record cannot be deserialized.')
-  else delivery.add(record, deliveryCount)
+  else delivery.add(record, deliveryCount, bytes)
 }
 
 function giveBack(delivery: Delivery, offset: number, error: unknown): Error | undefined {

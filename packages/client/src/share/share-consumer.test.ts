@@ -364,7 +364,7 @@ describe('run', () => {
       })
       await consumer.close()
       expect(activeMax).toBe(3)
-      expect(told).toEqual(['accept 0-0', 'reject 1-1', 'accept 2-2', 'accept 3-5'])
+      expect(told).toEqual(['accept 0-0', 'reject 1-1', 'accept 2-2', 'release 6-6', 'accept 3-5'])
     }))
 
   it('rejects with the error if there is no onFailure, and releases the record after the backoff', () =>

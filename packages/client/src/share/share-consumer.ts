@@ -1,5 +1,6 @@
 import { endsWithin, type Timer } from '@ottla/platform'
 import { UUID_BYTES, uuidFromBytes } from '@ottla/protocol'
+import type { Admin } from '../admin/admin.ts'
 import type { Cluster } from '../cluster.ts'
 import { warnOfCloseOptions } from '../config/unknown-options.ts'
 import {
@@ -9,22 +10,30 @@ import {
   SHORT_CLOSE_MS,
   STEP_CLOSE_MS,
 } from '../consumer/callbacks/close-wait.ts'
-import type { PollOptions } from '../consumer/consumer.ts'
+import type { ConsumerOwner, PollOptions } from '../consumer/consumer.ts'
 import { findStreamModule } from '../consumer/deprecated-stream-guesses.ts'
 import { coordinatorLink } from '../consumer/group/coordinator-link.ts'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import { RecordWaiter } from '../consumer/record-waiter.ts'
 import type { ConsumedRecord } from '../consumer/records/consumed-record.ts'
+import { DeadLetters } from '../consumer/records/dead-letters.ts'
 import { isPromise } from '../consumer/records/record-decoder.ts'
+import { createUndecodableSender } from '../consumer/records/undecodable-sender.ts'
+import { describeFailure } from '../describe-failure.ts'
 import { ClientError } from '../errors.ts'
+import { chooseWorst, createHealth, type Health } from '../health.ts'
 import type { TracedRecords } from '../tracing/tracing.ts'
+import type { ExclusiveRun } from '../user-code/exclusive-options.ts'
+import { HandlerWatch } from '../user-code/handler-watch.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
+import { warnOfDroppedJobs } from './dropped-jobs.ts'
 import { createRetryPolicy, type ShareRetryOptions } from './retry-policy.ts'
 import { ShareFetcher } from './share-fetcher.ts'
 import { ShareMember } from './share-member.ts'
 import { ShareOutcomes } from './share-outcomes.ts'
 import { ShareBatch, type ShareRecord, type Verdict } from './share-record.ts'
-import { checkRunOptions, type Handed, runShareHandlers, type ShareRunOptions } from './share-run.ts'
+import { type Handed, ShareRun } from './share-run.ts'
+import { parseRunOptions, type ShareRunOptions } from './share-run-options.ts'
 import { type ShareConfig, type ShareSettings, shareConfigOf } from './share-settings.ts'
 import { type Decoding, ShareSubscription, type ShareTopics } from './share-subscription.ts'
 
@@ -50,6 +59,9 @@ export type ShareBatchOf<R> = R extends ShareRecord<infer K, infer V> ? ShareBat
 type AnyRecord = ShareRecord<unknown, unknown>
 type AnyItem = AnyRecord | ShareBatch<unknown, unknown>
 type Take<Item> = (nowMs: number) => Handed<Item> | undefined
+
+/** What a share consumer gets from its client. */
+type ShareOwner = Pick<ConsumerOwner, 'send' | 'defaults'> & { readonly admin?: Admin }
 
 const ownOptions = ['topics', 'key', 'value', 'undecodable', 'retry', 'onAcknowledged', 'signal']
 /** How long `close` tries to acknowledge and leave. An unreachable cluster must not delay shutdown. */
@@ -102,8 +114,18 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   #recordCount = 0
   #closing: Promise<void> | undefined
   #isClosed = false
+  readonly #owner: ShareOwner
+  readonly #watch: HandlerWatch
+  #run: ShareRun | undefined
+  /** The error that ended the last `run`, until the application reads again. */
+  #failure: { readonly error: unknown } | undefined
 
-  constructor(cluster: Cluster, options: ShareConsumerOptions<unknown, unknown>, onClosed = () => {}) {
+  constructor(
+    cluster: Cluster,
+    options: ShareConsumerOptions<unknown, unknown>,
+    onClosed = () => {},
+    owner: ShareOwner = {},
+  ) {
     const config = shareConfigOf(options, ownOptions)
     const { groupId } = config
     const memberId = uuidFromBytes(cluster.random.bytes(UUID_BYTES), 0)
@@ -114,6 +136,9 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const shared = { cluster, config, memberId, onFailed, topics: () => subscription.names }
     this.memberId = memberId
     this.#cluster = cluster
+    this.#owner = owner
+    this.#watch = new HandlerWatch(cluster, groupId)
+    waiter.onInterrupted = () => this.#run?.interrupt()
     this.#closeWait = new CloseWait(cluster.clock)
     this.#config = config
     this.#waiter = waiter
@@ -128,6 +153,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       onOutcome: (outcome) => this.#outcomes.report(outcome),
       onProgress: () => this.#noteProgress(),
       isParked: () => this.#reader === undefined && !this.#isPolled,
+      isWaiting: () => this.#isWaiting,
     })
     const link = coordinatorLink(cluster, groupId, memberId)
     this.#member = new ShareMember({ ...shared, link, onAssigned: (assigned) => this.#fetcher.assign(assigned) })
@@ -179,30 +205,74 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    * Calls a handler for each record or batch, up to `concurrency` at a time. In implicit mode, records that a handler
    * leaves unacknowledged are accepted when it returns. Resolves when the consumer is closed or its signal aborts.
    */
+  run<const Options>(options: ShareRunOptions<R, ShareBatchOf<R>> & ExclusiveRun<Options>): Promise<void>
   async run(options: ShareRunOptions<R, ShareBatchOf<R>>): Promise<void> {
-    checkRunOptions(options)
+    const { defaults, send, admin } = this.#owner
+    const policy = parseRunOptions(options, defaults)
     const reader = this.#beginReading(STEP_CLOSE_MS)
     const { tracing, logger } = this.#cluster
     const { groupId } = this.#config
-    const handler = (options.eachRecord ?? options.eachBatch) as (item: AnyItem) => unknown
+    const watch = this.#watch
+    const { deadLetterTopic } = policy
+    const deadLetters =
+      deadLetterTopic === undefined ? undefined : new DeadLetters(deadLetterTopic, policy, { watch, send, logger })
     const take: Take<AnyItem> = options.eachRecord === undefined ? this.#takeBatch : this.#takeRecord
+    this.#subscription.undecodableOfRun = deadLetters && createUndecodableSender(deadLetters)
+    if (policy.waitsForOutages && deadLetters === undefined && admin && logger)
+      void warnOfDroppedJobs(admin, groupId, logger)
+    this.#run = new ShareRun(
+      {
+        groupId,
+        watch,
+        logger,
+        closeWait: this.#closeWait,
+        next: (isStopped) => this.#next(take, undefined, isStopped),
+        isEnding: () => this.#waiter.isEnding,
+        trace: (item, call) =>
+          tracing?.isOn === true ? tracing.process(traced(item as AnyItem), groupId, call) : call(),
+        finish: (handed) => this.#finish(handed),
+        onFailed: () => this.#noteProgress(),
+        wake: () => this.#waiter.wake(),
+      },
+      options as ShareRunOptions<unknown, unknown>,
+      policy,
+      deadLetters,
+    )
     try {
-      await runShareHandlers<AnyItem>(
-        {
-          next: (isStopped) => this.#next(take, undefined, isStopped),
-          handle: (item) =>
-            tracing?.isOn === true ? tracing.process(traced(item), groupId, () => handler(item)) : handler(item),
-          finish: (handed) => this.#finish(handed),
-          onFailure: (error, { topic, partition, offset, deliveryCount }, verdict) =>
-            logger?.warn({ groupId, topic, partition, offset, deliveryCount, verdict, error }, 'a handler failed'),
-          wake: () => this.#waiter.wake(),
-          closeWait: this.#closeWait,
-        },
-        options,
-      )
+      await this.#run.run()
+    } catch (error) {
+      this.#failure = { error }
+      throw error
     } finally {
+      this.#run = undefined
+      this.#subscription.undecodableOfRun = undefined
       this.#endReading(reader)
     }
+  }
+
+  /** Reports whether the consumer works, waits or has stopped, and why. It sends no request. */
+  health(): Health {
+    const { groupId } = this.#config
+    if (this.#waiter.isEnding) return createHealth('closed', 'the consumer was closed or its signal has aborted')
+    if (this.#failure !== undefined)
+      return createHealth('failed', `reading has ended with ${describeFailure(this.#failure.error)}`)
+    const found = this.#watch.listObstacles(this.#run?.runner.findBusySinceMs())
+    const { partitions, lastingFailure } = this.#fetcher
+    if (lastingFailure !== undefined)
+      found.push(createHealth('broker', `no broker serves a partition: ${describeFailure(lastingFailure)}`))
+    if (!this.#member.isJoined) found.push(createHealth('starting', 'the consumer is not reading'))
+    else if (partitions.length === 0)
+      found.push(createHealth('group', `waiting for the group ${groupId} to assign a partition`))
+    return this.#watch.withDeadLetters(chooseWorst(found))
+  }
+
+  /** Restarts the count of consecutive dead letters, at which `run` has stopped. */
+  resume(): void {
+    this.#watch.allowDeadLetters()
+  }
+
+  get #isWaiting(): boolean {
+    return this.#run?.runner.isStalled === true || (this.#run?.runner.listObstacles().length ?? 0) > 0
   }
 
   /** Replaces the subscription with these topics. Records that are already acquired are still delivered. */
@@ -227,8 +297,8 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   }
 
   /**
-   * Ends loops and `run` after their current records, and waits up to `timeoutMs` for those. Then sends the last
-   * acknowledgements, releases all other records, and leaves the group.
+   * Leaves the group, releases the records that no handler has started, and waits up to `timeoutMs` for the others. Then
+   * sends the last acknowledgements.
    */
   close(options: ConsumerCloseOptions = {}): Promise<void> {
     warnOfCloseOptions(this.#cluster.logger, options)
@@ -246,9 +316,17 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       this.#onReaderGone = resolve
     })
     this.#waiter.end()
-    if (this.#reader !== undefined) await this.#closeWait.wait(readerGone, timeoutMs)
+    let leaving: Promise<void> | undefined
+    if (this.#reader !== undefined) {
+      // Locks belong to the share sessions, so the other members can take the partitions while the last handlers run.
+      this.#fetcher.handOver()
+      leaving = this.#member.leave(Promise.resolve())
+      await this.#closeWait.wait(readerGone, timeoutMs)
+    }
     this.#pollTimer?.cancel()
-    await endsWithin(clock, LEAVE_MS, this.#member.leave(this.#fetcher.end()))
+    const ending = this.#fetcher.end()
+    await endsWithin(clock, LEAVE_MS, Promise.all([ending, leaving ?? this.#member.leave(ending)]))
+    this.#waiter.interrupt()
     this.#isClosed = true
     this.#fetcher.close()
     for (const cleanUp of this.#cleanUps) cleanUp()
@@ -260,6 +338,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const start = delivery.handedCount
     delivery.handedCount += 1
     delivery.touchedMs = nowMs
+    this.#watch.undecodableCount = 0
     this.#recordCount += 1
     return { item: delivery.records[start]!, delivery, start, end: start + 1 }
   }
@@ -271,6 +350,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const end = Math.min(delivery.records.length, start + recordsMax)
     delivery.handedCount = end
     delivery.touchedMs = nowMs
+    this.#watch.undecodableCount = 0
     this.#recordCount += end - start
     return { item: new ShareBatch(delivery.records.slice(start, end), delivery, start), delivery, start, end }
   }
@@ -383,6 +463,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       throw new ClientError('invalid-state', 'the share consumer has no topics: give `topics`, or call `subscribe`')
     }
     this.#reader = { closeMs }
+    this.#failure = undefined
     this.#isPolled = false
     return this.#reader
   }
@@ -415,6 +496,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const { clock, logger } = this.#cluster
     const { groupId, maxPollIntervalMs } = this.#config
     const nowMs = clock.monotonicMs()
+    if (this.#isWaiting) this.#noteProgress()
     const leftMs = (this.#progressMs ?? nowMs) + maxPollIntervalMs - nowMs
     this.#pollTimer?.cancel()
     if (!this.#member.isJoined) return
@@ -434,6 +516,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     return this.#cluster.metrics.addConsumer({
       labels: { group_id: this.#config.groupId, group_member_id: this.memberId },
       lagMax: undefined,
+      readWork: () => this.#watch.readWork('queue', () => this.health()),
       get assignedCount() {
         return fetcher.partitions.length
       },

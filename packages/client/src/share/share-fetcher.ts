@@ -27,6 +27,7 @@ export interface ShareFetcherOptions {
   readonly onOutcome: (outcome: AcknowledgementOutcome) => void
   readonly onProgress: () => void
   readonly isParked: () => boolean
+  readonly isWaiting: () => boolean
   readonly onFailed: (error: unknown) => void
 }
 
@@ -46,6 +47,7 @@ export class ShareFetcher {
   #isWanted = false
   #decodingCount = 0
   #isTurnTaken = false
+  #isHandingOver = false
   #turnsWithoutRecords = 0
   #lookup: Timer | undefined
   #lookupCount = 0
@@ -56,7 +58,7 @@ export class ShareFetcher {
   }
 
   assign(assigned: AssignedTopics): void {
-    this.#assigned = assigned
+    this.#assigned = this.#isHandingOver ? [] : assigned
     this.#route()
   }
 
@@ -82,6 +84,18 @@ export class ShareFetcher {
   /** Resolves when every acknowledgement made so far has its outcome. */
   async flush(): Promise<void> {
     await Promise.all([...this.#sessions.values()].map((session) => session.flush()))
+  }
+
+  /** The error of a broker from which fetches have been failing for several seconds. */
+  get lastingFailure(): unknown {
+    return [...this.#sessions.values()].find((session) => session.lastingFailure !== undefined)?.lastingFailure
+  }
+
+  /** Stops fetching for good, and releases the records that the application has not received. It can still acknowledge the others. */
+  handOver(): void {
+    this.#isHandingOver = true
+    this.assign([])
+    for (const delivery of this.#ready) delivery.releaseRest()
   }
 
   /** Drops the assignment and closes the sessions. A later assignment opens new ones. */
@@ -183,6 +197,7 @@ export class ShareFetcher {
     await readAcquired(delivery, acquired, { decoder, isCrcChecked: config.checkCrcs, codecs: cluster.codecs, cluster })
     this.#decodingCount -= 1
     this.#isWanted = false
+    if (this.#isHandingOver) delivery.releaseRest()
     this.#ready.push(delivery)
     onData()
   }

@@ -1,38 +1,15 @@
-import { rejectUnknownOptions } from '../config/unknown-options.ts'
+import type { Logger } from '@ottla/platform'
 import type { CloseWait } from '../consumer/callbacks/close-wait.ts'
+import type { DeadLetters } from '../consumer/records/dead-letters.ts'
 import { isPromise } from '../consumer/records/record-decoder.ts'
-import { ClientError } from '../errors.ts'
+import type { CallContext, RunningCall } from '../user-code/call-context.ts'
+import { type Caller, CallRunner } from '../user-code/call-runner.ts'
+import type { Failure } from '../user-code/call-schedule.ts'
+import type { CompletePolicy } from '../user-code/failure-policy.ts'
+import type { HandlerWatch } from '../user-code/handler-watch.ts'
 import type { Delivery } from './delivery.ts'
-
-/** The handler and options of a share consumer's `run`. */
-export interface ShareRunOptions<R, B> {
-  /** The handler for single records. Set either this or `eachBatch`. */
-  readonly eachRecord?: ((record: R) => unknown) | undefined
-  /** The handler for the records of a partition that were acquired together. Set either this or `eachRecord`. */
-  readonly eachBatch?: ((batch: B) => unknown) | undefined
-  /** The maximum number of concurrent handler calls. Defaults to 1. */
-  readonly concurrency?: number | undefined
-  /**
-   * What to do with the unacknowledged records of a handler that throws; `run` then continues. `release` waits for the
-   * consumer's `retry` backoff. Without this option, the records are released in the same way, but `run` rejects with
-   * the error.
-   */
-  readonly onFailure?: ShareFailurePolicy | undefined
-}
-
-type FailureVerdict = 'release' | 'reject'
-
-/** Whether to release or reject the records of a failed handler, or a function that decides. */
-export type ShareFailurePolicy =
-  FailureVerdict | ((error: unknown, first: FailedDelivery) => FailureVerdict | Promise<FailureVerdict>)
-
-/** The record whose handler failed, or the first record of such a batch. */
-export interface FailedDelivery {
-  readonly topic: string
-  readonly partition: number
-  readonly offset: number
-  readonly deliveryCount: number
-}
+import { ShareBatch } from './share-record.ts'
+import { checkVerdict, type FailureVerdict, type ShareRunOptions } from './share-run-options.ts'
 
 /**
  * A record or batch that was passed to the application. It consists of the records of a `Delivery` from the index
@@ -45,109 +22,194 @@ export interface Handed<Item> {
   readonly end: number
 }
 
-/** The consumer operations that `runShareHandlers` needs. */
-export interface ShareRunReader<Item> {
+type Job = Handed<unknown>
+
+/** The consumer operations that a `ShareRun` needs. */
+export interface ShareRunReader {
+  readonly groupId: string
+  readonly watch: HandlerWatch
+  readonly logger: Logger | undefined
+  readonly closeWait: CloseWait
   /**
    * Returns the next item, or `undefined` when the consumer ends or `isStopped` is true. Returns a promise only if it
    * has to wait.
    */
-  next(isStopped: () => boolean): Handed<Item> | Promise<Handed<Item> | undefined>
-  handle(item: Item): unknown
+  next(isStopped: () => boolean): Job | Promise<Job | undefined>
+  isEnding(): boolean
+  /** Runs a call in its span, if there is tracing. */
+  trace(item: unknown, call: () => unknown): unknown
   /** Called when a handler has succeeded. */
-  finish(handed: Handed<Item>): void
-  onFailure(error: unknown, first: FailedDelivery, verdict: FailureVerdict): void
+  finish(handed: Job): void
+  /** Called when a handler has failed, which is progress too. */
+  onFailed(): void
   /** Makes a pending `next` try again. */
   wake(): void
-  readonly closeWait: CloseWait
 }
 
-export function checkRunOptions<R, B>(options: ShareRunOptions<R, B>) {
-  const { eachRecord, eachBatch, concurrency = 1, onFailure } = options
-  rejectUnknownOptions('run', options, ['eachRecord', 'eachBatch', 'concurrency', 'onFailure'])
-  if ((eachRecord === undefined) === (eachBatch === undefined)) {
-    throw new ClientError('invalid-argument', 'run needs exactly one of eachRecord and eachBatch')
-  }
-  if (!Number.isInteger(concurrency) || concurrency < 1) {
-    throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected an integer of at least 1`)
-  }
-  if (onFailure !== undefined && typeof onFailure !== 'function') checkVerdict(onFailure)
-}
+/** One `run` of a share consumer: feeds a `CallRunner` with records, and acknowledges them as it decides. */
+export class ShareRun {
+  readonly runner: CallRunner<Job>
+  readonly #reader: ShareRunReader
+  readonly #options: ShareRunOptions<unknown, unknown>
+  readonly #handler: (item: unknown, context?: CallContext) => unknown
+  readonly #takesContext: boolean
+  readonly #deadLetters: DeadLetters | undefined
+  #failure: { readonly error: unknown } | undefined
+  #wake: (() => void) | undefined
 
-function checkVerdict(verdict: unknown, cause?: unknown): asserts verdict is FailureVerdict {
-  if (verdict === 'release' || verdict === 'reject') return
-  const text = `onFailure returned ${JSON.stringify(verdict)}: expected 'release' or 'reject'`
-  throw new ClientError('invalid-argument', text, { cause })
-}
-
-/** Calls the handler until the consumer ends. Rejects with the first unhandled error once the other calls are done. */
-export async function runShareHandlers<Item>(
-  reader: ShareRunReader<Item>,
-  { concurrency = 1, onFailure }: Pick<ShareRunOptions<never, never>, 'concurrency' | 'onFailure'>,
-): Promise<void> {
-  let failure: { readonly error: unknown } | undefined
-  let activeCount = 0
-  let onRoom: () => void = () => undefined
-  const room = () =>
-    new Promise<void>((resolve) => {
-      onRoom = resolve
+  constructor(
+    reader: ShareRunReader,
+    options: ShareRunOptions<unknown, unknown>,
+    policy: CompletePolicy,
+    deadLetters: DeadLetters | undefined,
+  ) {
+    this.#reader = reader
+    this.#options = options
+    this.#deadLetters = deadLetters
+    this.#handler = (options.eachRecord ?? options.eachBatch) as (item: unknown) => unknown
+    this.#takesContext = options.timeoutMs !== undefined || this.#handler.length > 1
+    this.runner = new CallRunner(this.#createCaller(), {
+      watch: reader.watch,
+      policy,
+      concurrency: options.concurrency ?? 1,
     })
-  const isStopped = () => failure !== undefined
-  reader.closeWait.watchHandlers(() => activeCount)
-
-  async function recover({ delivery, start, end }: Handed<Item>, error: unknown): Promise<void> {
-    try {
-      if (onFailure === undefined) throw error
-      const first = delivery.records[start]!
-      const verdict = typeof onFailure === 'function' ? await onFailure(error, first) : onFailure
-      checkVerdict(verdict, error)
-      delivery.settleRange(start, end, verdict, { error })
-      reader.onFailure(error, first, verdict)
-    } catch (fatal) {
-      // Release with backoff, so that an application that restarts `run` in a loop does not use up the attempts
-      // immediately.
-      delivery.settleRange(start, end, 'release', { error })
-      failure ??= { error: fatal }
-      reader.wake()
-    }
+    reader.closeWait.watchHandlers(() => this.runner.calls.size)
   }
 
-  function call(handed: Handed<Item>): Promise<unknown> | undefined {
+  /** Calls the handler until the consumer ends. Rejects with the first unhandled error once the other calls are done. */
+  async run(): Promise<void> {
+    const { runner } = this
+    const isStopped = () => this.#failure !== undefined
     try {
-      const result = reader.handle(handed.item)
-      if (isPromise(result)) {
-        return reader.closeWait.ownCaller.awaitHandler(
-          result,
-          () => reader.finish(handed),
-          (error: unknown) => recover(handed, error),
-        )
+      while (!isStopped() && !this.#reader.isEnding()) {
+        if (!runner.hasRoom) {
+          await this.#changed()
+          continue
+        }
+        const next = this.#reader.next(isStopped)
+        const job = isPromise(next) ? await next : next
+        if (job !== undefined) runner.add([job])
       }
-      reader.finish(handed)
-      return undefined
     } catch (error) {
-      return recover(handed, error)
+      this.#failure ??= { error }
+    }
+    // A stop waits for handlers, but not for the end of an outage or for evidence.
+    for (; !runner.isEmpty; await this.#changed()) {
+      if (runner.isStalled || isStopped()) runner.drop(() => true)
+      if (runner.isEmpty) break
+    }
+    runner.close()
+    if (this.#failure !== undefined) throw this.#failure.error
+  }
+
+  /** Called when the consumer ends, and when it has given up its locks. */
+  interrupt(): void {
+    if (this.#takesContext) this.runner.abort(this.#isLost)
+    this.#wake?.()
+  }
+
+  #changed(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve
+    })
+  }
+
+  readonly #isLost = ({ delivery }: Job): boolean =>
+    delivery.lossAt(this.#reader.watch.clock.monotonicMs()) !== undefined
+
+  #createCaller(): Caller<Job> {
+    const reader = this.#reader
+    const { onFailure, eachBatch } = this.#options
+    const isPolicy = typeof onFailure === 'object'
+    return {
+      laneOf: ({ delivery }) => (isPolicy && eachBatch !== undefined ? delivery : undefined),
+      keyOf: () => undefined,
+      sizeOf: () => 0,
+      passing: 'other-keys',
+      // The older forms of `onFailure` apply to a whole batch.
+      ...(isPolicy && eachBatch !== undefined && { split }),
+      locate: ({ delivery, start }) => {
+        const { topic, partition, offset } = delivery.records[start]!
+        return { topic, partition, offset }
+      },
+      call: (jobs, context) => this.#call(jobs, context),
+      awaitResult: reader.closeWait.ownCaller.awaitHandler,
+      setAside: (job, failure) => this.#setAside(job, failure),
+      isLost: (job) => isPolicy && this.#isLost(job),
+      isObsolete: (job) =>
+        this.#failure !== undefined || job.delivery.isSettled(job.start, job.end) || this.#isLost(job),
+      onFinished: (jobs) => {
+        for (const job of jobs) reader.finish(job)
+      },
+      onDropped: (job) => this.#isLost(job) || job.delivery.settleRange(job.start, job.end, 'release'),
+      onFatal: (error) => this.#fail(error),
+      onChanged: (hasFailed) => {
+        if (hasFailed) reader.onFailed()
+        reader.closeWait.onHandlerEnded()
+        this.#wake?.()
+      },
     }
   }
 
-  const onDone = () => {
-    activeCount -= 1
-    reader.closeWait.onHandlerEnded()
-    onRoom()
+  #call(jobs: readonly Job[], context: RunningCall): unknown {
+    const { delivery, start } = jobs[0]!
+    // The parts of a batch keep their order, so they are adjacent.
+    const item = jobs[0]!.item ?? new ShareBatch(delivery.records.slice(start, jobs.at(-1)!.end), delivery, start)
+    const result = this.#reader.trace(item, () =>
+      this.#takesContext ? this.#handler(item, context) : this.#handler(item),
+    )
+    return context.limit(result, this.#options.timeoutMs)
   }
 
-  try {
-    while (!isStopped()) {
-      const next = reader.next(isStopped)
-      const handed = isPromise(next) ? await next : next
-      if (handed === undefined) break
-      const calling = call(handed)
-      if (calling === undefined) continue
-      activeCount += 1
-      void calling.then(onDone)
-      while (activeCount >= concurrency) await room()
+  #setAside(job: Job, failure: Failure): unknown {
+    const { onFailure } = this.#options
+    const { delivery, start, end } = job
+    if (onFailure === undefined) return this.#failWith(job, failure.error, failure.error)
+    if (typeof onFailure === 'string') return this.#settle(job, failure.kind === 'bad' ? 'reject' : onFailure, failure)
+    if (typeof onFailure === 'object') {
+      if (this.#deadLetters === undefined || delivery.isSettled(start, end)) return this.#settle(job, 'reject', failure)
+      const failed = { record: delivery.records[start]!, bytes: delivery.bytes[start]!, failure }
+      return this.#deadLetters
+        .forward(failed, this.#reader.isEnding)
+        .then(() => delivery.settleRange(start, end, 'accept'))
     }
-  } catch (error) {
-    failure ??= { error }
+    return (async () => {
+      try {
+        const verdict = await onFailure(failure.error, delivery.records[start]!)
+        checkVerdict(verdict, failure.error)
+        this.#settle(job, verdict, failure)
+      } catch (fatal) {
+        this.#failWith(job, failure.error, fatal)
+      }
+    })()
   }
-  while (activeCount > 0) await room()
-  if (failure !== undefined) throw failure.error
+
+  #settle({ delivery, start, end }: Job, verdict: FailureVerdict, { error }: Failure): undefined {
+    const { groupId, logger } = this.#reader
+    const { topic, partition, offset, deliveryCount } = delivery.records[start]!
+    delivery.settleRange(start, end, verdict, { error })
+    logger?.warn({ groupId, topic, partition, offset, deliveryCount, verdict, error }, 'a handler failed')
+  }
+
+  /** Releases with backoff, so that an application that restarts `run` in a loop does not use up the attempts at once. */
+  #failWith({ delivery, start, end }: Job, error: unknown, fatal: unknown): undefined {
+    delivery.settleRange(start, end, 'release', { error })
+    this.#fail(fatal)
+  }
+
+  #fail(error: unknown): void {
+    this.#failure ??= { error }
+    this.#reader.wake()
+    this.#wake?.()
+  }
+}
+
+/** A part has no item, because its batch is built for each call. */
+function split({ delivery, start, end }: Job): Job[] {
+  return Array.from({ length: end - start }, (_, index) => ({
+    item: undefined,
+    delivery,
+    start: start + index,
+    end: start + index + 1,
+  }))
 }

@@ -47,6 +47,7 @@ export interface ShareSessionOptions {
   readonly onOutcome: (outcome: AcknowledgementOutcome) => void
   readonly onProgress: () => void
   readonly isParked: () => boolean
+  readonly isWaiting: () => boolean
   /** Called when the partition leaders may have changed. */
   readonly onStale: () => void
   readonly onFailed: (error: unknown) => void
@@ -87,6 +88,7 @@ export class ShareSession {
   #isEnding = false
   #flushes: (() => void)[] = []
   #failureCount = 0
+  #lastError: unknown
   #pause: Timer | undefined
 
   constructor(nodeId: number, options: ShareSessionOptions) {
@@ -107,6 +109,11 @@ export class ShareSession {
       return leader >= 0 && leader !== this.#nodeId
     })
     this.pump()
+  }
+
+  /** The last error, if fetches have been failing for several seconds. */
+  get lastingFailure(): unknown {
+    return this.#wanted.size > 0 && this.#failureCount >= WARN_AFTER ? this.#lastError : undefined
   }
 
   /** Sends any fetches, acknowledgements and renewals that are due. */
@@ -374,6 +381,7 @@ export class ShareSession {
   #backOff(error: unknown): void {
     const { clock, random, logger } = this.#options.cluster
     this.#failureCount += 1
+    this.#lastError = error
     const fields = { groupId: this.#options.config.groupId, nodeId: this.#nodeId, error }
     if (this.#failureCount === 1) logger?.debug(fields, 'could not fetch for the share group; trying again')
     if (this.#failureCount === WARN_AFTER) logger?.warn(fields, 'still cannot fetch for the share group')

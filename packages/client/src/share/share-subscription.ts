@@ -22,6 +22,8 @@ export interface Decoding<K, V> {
 export class ShareSubscription {
   /** The subscribed topics. Each change creates a new array, so that callers can compare by identity. */
   names: readonly string[] = []
+  /** Takes the undecodable records while a `run` has a dead letter topic, unless the consumer has its own choice. */
+  undecodableOfRun: UndecodableRecords | undefined
   readonly #decoding: Decoding<unknown, unknown>
   /** Deserializers of earlier subscriptions are kept, because their records may still be in flight. */
   readonly #deserializers = new Map<string, TopicDeserializers>()
@@ -42,6 +44,10 @@ export class ShareSubscription {
 
   decoderOf(topic: string): RecordDecoder<unknown, unknown> {
     const { key = bytes(), value = bytes() } = this.#deserializers.get(topic) ?? this.#decoding
-    return new RecordDecoder(topic, { key, value, undecodable: this.#decoding.undecodable ?? 'stop' })
+    return new RecordDecoder(topic, {
+      key,
+      value,
+      undecodable: this.#decoding.undecodable ?? this.undecodableOfRun ?? 'stop',
+    })
   }
 }

@@ -5,6 +5,8 @@ import {
   type Consumer,
   type FailurePolicy,
   type Health,
+  type ShareConsumer,
+  succeeded,
   valueAsString,
 } from '@ottla/client'
 import type { Stage } from '../client/stage.ts'
@@ -27,6 +29,7 @@ export interface ContractCaller {
   readonly name: string
   readonly hasBatches: boolean
   readonly keepsKeyOrder: boolean
+  prepare?(client: Client): Promise<unknown>
   start(stage: Stage, code: UserCode): Instance
   /** Counts the input that a new instance would not get. */
   countCommitted(client: Client): Promise<number>
@@ -53,6 +56,30 @@ function consumerRun(
   }
 }
 
+function queueRun(
+  name: string,
+  hasBatches: boolean,
+  run: (worker: ShareConsumer, code: UserCode) => Promise<void>,
+): ContractCaller {
+  const changes = [{ name: 'share.auto.offset.reset', value: 'earliest', operation: 'set' }] as const
+  return {
+    name,
+    hasBatches,
+    keepsKeyOrder: false,
+    prepare: (client) => client.admin.configs.alter([{ resource: { type: 'group', name: 'g' }, changes }]),
+    start(stage, code) {
+      const client = stage.client({ defaults: 'safe-v2' })
+      const worker = client.shareConsumer({ groupId: 'g', topics: ['b'] })
+      return { client, running: run(worker, code), health: () => worker.health() }
+    },
+    async countCommitted(client) {
+      const [group] = await client.admin.groups.share.offsets([{ groupId: 'g' }])
+      const offsets = group?.error === undefined ? succeeded(group!.offsets) : []
+      return offsets.reduce((sum, { startOffset }) => sum + Math.max(startOffset, 0), 0)
+    },
+  }
+}
+
 function singly({ handle, ...options }: UserCode) {
   return { ...options, eachRecord: (record: ConsumedRecord, { signal }: CallContext) => handle([idOf(record)], signal) }
 }
@@ -71,5 +98,9 @@ export const callers: readonly ContractCaller[] = [
       producer: client.producer({ transactionalId: `t-${client.random.integer(1e9)}` }),
       eachRecords: (records, _transaction, { signal }) => handle(records.map(idOf), signal),
     }),
+  ),
+  queueRun('a queue', false, (worker, code) => worker.run({ ...singly(code), concurrency: 3 })),
+  queueRun('a queue with batches', true, (worker, { handle, ...options }) =>
+    worker.run({ ...options, eachBatch: ({ records }, { signal }) => handle(records.map(idOf), signal) }),
   ),
 ]

@@ -72,6 +72,7 @@ describe.each(callers)('$name', (caller) => {
     it(title, () =>
       play(async (stage, client) => {
         await client.admin.createTopic({ name: 'dead', partitions: 1 })
+        await caller.prepare?.(client)
         await body(new Scene(stage, client, caller))
       }),
     )
@@ -188,6 +189,17 @@ describe.each(callers)('$name', (caller) => {
       await scene.expectDead([])
       expect(scene.calls.slice(0, 3).map(({ ids }) => ids.length)).toEqual([300, 150, 75])
     })
+
+  rule('reports slow failures from the first one on', async (scene) => {
+    scene.respond = () => scene.sleep(10_000).then(() => new Error('HTTP 500'))
+    await scene.write(60)
+    const instance = scene.start()
+    await scene.stage.until(() => scene.calls.length > 0)
+    for (const _ of range(10)) {
+      await scene.sleep(11_000)
+      expect(instance.health()).toMatchObject({ state: 'waiting', message: expect.stringContaining('HTTP 500') })
+    }
+  })
 
   rule('reports a call that hangs after 20 seconds', async (scene) => {
     scene.respond = () => scene.sleep(MINUTE)

@@ -1,0 +1,71 @@
+import type { DefaultsName } from '@ottla/platform/internal/defaults'
+import { rejectUnknownOptions } from '../config/unknown-options.ts'
+import { ClientError } from '../errors.ts'
+import { type CallContext, checkTimeout } from '../user-code/call-context.ts'
+import { type CompletePolicy, completePolicy, type FailurePolicy } from '../user-code/failure-policy.ts'
+
+/** The handler and options of a share consumer's `run`. */
+export interface ShareRunOptions<R, B> {
+  /** The handler for single records. Set either this or `eachBatch`. */
+  readonly eachRecord?: ((record: R, context: CallContext) => unknown) | undefined
+  /** The handler for the records of a partition that were acquired together. Set either this or `eachRecord`. */
+  readonly eachBatch?: ((batch: B, context: CallContext) => unknown) | undefined
+  /** The maximum number of concurrent handler calls. Defaults to 1. */
+  readonly concurrency?: number | undefined
+  /**
+   * How long one call may take, in milliseconds. Its signal then aborts, and the call counts as failed even if it goes on.
+   * There is no limit by default.
+   */
+  readonly timeoutMs?: number | undefined
+  /**
+   * What happens to the unacknowledged records of a handler that fails; `run` then continues. An object has the options
+   * of a consumer's `run`, and without a `deadLetterTopic` it rejects a bad record. `release` waits for the consumer's `retry`
+   * backoff. Without this option, the records are released in the same way, but `run` rejects with the error.
+   */
+  readonly onFailure?: ShareFailurePolicy | Omit<FailurePolicy, 'retryTopics'> | undefined
+}
+
+export type FailureVerdict = 'release' | 'reject'
+
+/** Whether to release or reject the records of a failed handler, or a function that decides. */
+export type ShareFailurePolicy =
+  FailureVerdict | ((error: unknown, first: FailedDelivery) => FailureVerdict | Promise<FailureVerdict>)
+
+/** The record whose handler failed, or the first record of such a batch. */
+export interface FailedDelivery {
+  readonly topic: string
+  readonly partition: number
+  readonly offset: number
+  readonly deliveryCount: number
+}
+
+/** Checks the options, and returns their policy. */
+export function parseRunOptions<R, B>(
+  options: ShareRunOptions<R, B>,
+  defaults: DefaultsName | undefined,
+): CompletePolicy {
+  const { eachRecord, eachBatch, concurrency = 1, onFailure } = options
+  rejectUnknownOptions('run', options, ['eachRecord', 'eachBatch', 'concurrency', 'onFailure', 'timeoutMs'])
+  checkTimeout(options.timeoutMs)
+  if ((eachRecord === undefined) === (eachBatch === undefined)) {
+    throw new ClientError('invalid-argument', 'run needs exactly one of eachRecord and eachBatch')
+  }
+  if (!Number.isInteger(concurrency) || concurrency < 1) {
+    throw new ClientError('invalid-argument', `concurrency=${concurrency}: expected an integer of at least 1`)
+  }
+  if (typeof onFailure === 'object' && onFailure !== null) {
+    if ('retryTopics' in onFailure)
+      throw new ClientError('invalid-argument', 'a share consumer has no retryTopics: set attempts and backoffMs')
+    return completePolicy(onFailure, { defaults, hasBatches: true })!
+  }
+  if (onFailure !== undefined && typeof onFailure !== 'function') checkVerdict(onFailure)
+  // Each delivery is one attempt, and the group limits those.
+  const policy = completePolicy({ attempts: 1 }, { defaults, hasBatches: false })!
+  return policy.needsEvidence ? policy : { ...policy, consecutiveDeadLettersMax: Number.POSITIVE_INFINITY }
+}
+
+export function checkVerdict(verdict: unknown, cause?: unknown): asserts verdict is FailureVerdict {
+  if (verdict === 'release' || verdict === 'reject') return
+  const text = `onFailure returned ${JSON.stringify(verdict)}: expected 'release' or 'reject'`
+  throw new ClientError('invalid-argument', text, { cause })
+}
