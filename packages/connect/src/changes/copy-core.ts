@@ -46,10 +46,10 @@ export interface CopyWriter {
   /** Buffers a change. */
   add(record: SinkRecord, change: Change): void | Promise<void>
   /**
-   * Buffers all rows of a compact record from a read, without their events. It gets the first row's event and change.
+   * Buffers all rows of a compact record, without their events. It gets the first row's event and change.
    * If it returns false, `add` gets each row.
    */
-  readonly addRead?: ((rows: CompactRows, first: SinkRecord, change: Change) => Promise<boolean>) | undefined
+  readonly addRows?: ((rows: CompactRows, first: SinkRecord, change: Change) => Promise<boolean>) | undefined
   /** Applies a replacement at once. Without this, `add` gets it as a truncation. */
   readonly replace?: ((record: SinkRecord, change: Change) => Promise<void>) | undefined
   /** Changes a table's columns. It may be repeated, but never after a later record of its topic. */
@@ -199,12 +199,13 @@ export class CopyCore {
       return known.filter((event) => !blocked.has(event))
     }
     const rows = new CompactRows(record)
-    if (writer.addRead !== undefined && rows.isRead && this.missing.isEmpty) {
+    if (writer.addRows !== undefined && this.missing.isEmpty) {
       const first = rows.expand(1)[0]!
       const change = decodeChange(first, true)
       const name = writer.targets?.nameOf(first, change)
       const isAdmitted = name === undefined || this.owners.admits(name, change)
-      if (isAdmitted && !writer.skips?.(first, change) && (await writer.addRead(rows, first, change))) return []
+      const isSkipped = (['upsert', 'delete'] as const).some((kind) => writer.skips?.(first, { ...change, kind }))
+      if (isAdmitted && !isSkipped && (await writer.addRows(rows, first, change))) return []
     }
     const events = rows.expand()
     this.#expanded.set(record, events)

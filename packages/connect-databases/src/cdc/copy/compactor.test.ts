@@ -164,6 +164,21 @@ for (const kind of ['PostgreSQL', 'MariaDB'] as const)
         expect(scene.worker.gaps).toEqual([])
       })
 
+      it('keep the large values that an update has not changed', async () => {
+        const { start, sql } = await prepare(`CREATE TABLE t (id int PRIMARY KEY, n int, big numeric, s text, b bytea);
+          ALTER TABLE t ALTER big SET STORAGE EXTERNAL, ALTER s SET STORAGE EXTERNAL, ALTER b SET STORAGE EXTERNAL;
+          INSERT INTO t VALUES (1, 0, repeat('7', 9000)::numeric, NULL, NULL), (2, 0, NULL, repeat('s', 9000), NULL),
+            (3, 0, NULL, NULL, repeat('b', 9000)::bytea)`)
+        const { scene, read, expectRows } = await start('compact')
+        await expectRows('t', 3)
+        for (const id of [1, 2, 3]) {
+          await sql(`UPDATE t SET n = 1 WHERE id = ${id}; INSERT INTO t VALUES (${10 + id})`)
+          await expectRows('t', 3 + id)
+        }
+        expect(await read('t')).toEqual(await sql('SELECT * FROM t ORDER BY 1'))
+        expect(scene.worker.gaps).toEqual([])
+      })
+
       it('name the row that the target rejects', async () => {
         const { start } = await prepare(NUMBERS)
         const { scene, sql } = await start('compact')

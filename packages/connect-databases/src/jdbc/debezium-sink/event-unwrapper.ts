@@ -27,6 +27,7 @@ export function eventUnwrapper(settings: DebeziumSinkSettings, context?: TaskCon
   return {
     truncates,
     replaces,
+    keysRows: settings['primary.key.mode'] === 'record_key' && settings['insert.mode'] === 'upsert',
     nameOf: tableNamer(format, (parts) => parts.join('\n')),
     isEvent: ({ valueSchema: schema }) =>
       Boolean(schema?.name?.endsWith('Envelope') && schema.fields?.some(({ name }) => name === 'after')),

@@ -16,6 +16,7 @@ import {
   type CopyWriter,
   findReadStep,
   IncompleteCopyError,
+  isCompact,
   TableMismatchError,
   type WriteFailure,
 } from '@ottla/connect/internal/changes'
@@ -45,7 +46,7 @@ interface KnownPlan {
   readonly plan: RowPlan
 }
 
-class CopyRejected extends Error {}
+class BulkRejected extends Error {}
 
 const PLANS_PER_TOPIC_MAX = 32
 /** The error codes of PostgreSQL, MySQL and SQLite for a NOT NULL column that got no value. */
@@ -170,33 +171,34 @@ export class JdbcSinkTask implements SinkTask {
     return new RetriableError(cause.message, { cause })
   }
 
-  /** COPY rejects the rows that a restart has repeated, and does not say which record a bad row belongs to. */
+  /** COPY rejects the rows that a restart has repeated, and only the event of a compact record's row can name that row. */
   async #writeBatch(records: readonly SinkRecord[]): Promise<void> {
     try {
-      await this.#core.write(records, this.#createWriter(this.#database.dialect.name === 'PostgreSQL'))
+      await this.#core.write(records, this.#createWriter(true))
     } catch (error) {
-      if (!(error instanceof CopyRejected)) throw error
-      this.#context.logger.debug({ error: error.cause }, 'COPY has failed; writing the batch with upserts')
+      if (!(error instanceof BulkRejected)) throw error
+      this.#context.logger.debug({ error: error.cause }, 'a bulk write has failed; writing the batch as single changes')
       await this.#core.write(records, this.#createWriter(false))
     }
   }
 
-  #createWriter(usesCopy: boolean): CopyWriter {
+  #createWriter(isBulk: boolean): CopyWriter {
     const format = this.#settings['table.name.format']
     const { unwrap = (record) => record, nameOf = ({ topic }) => (format.includes('{topic}') ? topic : format) } =
       this.#variant
     const copies = this.#copies
     const findPlan = (row: SinkRecord, existing?: TableName) => this.#knownPlan(row) ?? this.#newPlan(row, existing)
-    const buffer = new RowBuffer({ findPlan, copies, usesCopy })
+    const buffer = new RowBuffer({ findPlan, copies, dialect: this.#database.dialect, isBulk })
     const locate = (record: SinkRecord, change: Change) =>
       locateTable(this.#tableOf(unwrap(record, change)), this.#database)
-    // Otherwise a value that cannot be converted would set its whole record aside.
-    const takesReads = usesCopy && copies !== undefined && this.#core.stopped !== undefined
+    const addRows: CopyWriter['addRows'] = (rows, first, change) =>
+      buffer.addRows(rows, change, (kind) => unwrap(first, { ...change, kind }))
+    const takesRows = isBulk && copies !== undefined && this.#variant.keysRows === true
     return {
       ...this.#variant,
       targets: this.needsKeyOrder || this.#variant.truncates ? { nameOf, locate } : undefined,
       add: (record, change) => buffer.add(record, unwrap(record, change), change),
-      addRead: takesReads ? (rows, first, change) => buffer.addRead(rows, unwrap(first, change), change) : undefined,
+      addRows: takesRows ? addRows : undefined,
       ...(copies && this.#changeTables(copies, unwrap)),
       flush: async () => {
         const { rows, keys } = buffer.take()
@@ -312,8 +314,8 @@ export class JdbcSinkTask implements SinkTask {
       if (share === 'part') for (const { record } of rows) this.#core.settle(record)
     } catch (error) {
       const isPermanent = error instanceof SqlError && error.failureClass === 'permanent'
-      if (isPermanent && statements.some(({ input }) => input !== undefined))
-        throw new CopyRejected('', { cause: error })
+      if (isPermanent && rows.some(({ isNew, record }) => isNew || isCompact(record)))
+        throw new BulkRejected('', { cause: error })
       if (error instanceof SqlError && this.#keyCheck.suspendAfter(error, rows)) return this.#write(rows, share)
       if (!(error instanceof SqlError && (this.#isFaultOfRow(error) || this.#isFaultOfTable(error)))) throw error
       if (rows.length === 1) return this.#rejectRow(rows[0]!, error, share)

@@ -20,6 +20,8 @@ export interface SinkVariant extends Pick<CopyWriter, 'isEvent' | 'skips'> {
   readonly stopsTables?: boolean
   readonly truncates?: boolean
   readonly replaces?: boolean
+  /** Whether each change is an upsert or a delete by the record's key. */
+  readonly keysRows?: boolean
   /** Whether a table keeps its rows while the source reads it again. */
   readonly merges?: boolean
   /** Returns the table's name before any of its characters are replaced. */
