@@ -31,6 +31,7 @@ import { benchConnect, type ConnectOptions, connectColumns } from './connect/con
 import { benchConnectors, connectorColumns } from './connect/connectors.ts'
 import { benchDatabases, type DatabasesOptions, databasesColumns } from './connect/databases.ts'
 import { benchMirror, type MirrorOptions, mirrorColumns } from './connect/mirror-maker.ts'
+import { benchReplication, replicationColumns } from './connect/replication.ts'
 import { benchSync, syncColumns } from './connect/sync.ts'
 import { benchTables, type TablesOptions, tablesColumns, tablesParts } from './connect/tables.ts'
 import { benchConsole, type ConsoleOptions, consoleColumns } from './console.ts'
@@ -332,11 +333,19 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--schemas', 'include the schema in each JSON record')
     .option('--heap-mb <size>', 'limit the heap of each worker; Kafka defaults to 2,048', parseNumber)
     .option('--sync', 'measure ottla sync through migrations instead; its peer is another build of Ottla')
-    .action((options: CdcOptions) =>
-      report(options, options.sync ? syncColumns : cdcColumns, (onRound) =>
-        (options.sync ? benchSync : benchCdc)(options, onRound),
-      ),
+    .addOption(new Option('--compact', 'like --sync, with compact records').implies({ sync: true }).conflicts('peer'))
+    .addOption(
+      new Option('--replication', "compare ottla sync with PostgreSQL's logical replication instead").conflicts([
+        'sync',
+        'compact',
+      ]),
     )
+    .action((options: CdcOptions) => {
+      if (options.replication)
+        return report(options, replicationColumns, (onRound) => benchReplication(options, onRound))
+      if (options.sync) return report(options, syncColumns, (onRound) => benchSync(options, onRound))
+      return report(options, cdcColumns, (onRound) => benchCdc(options, onRound))
+    })
   command(program, 'connectors', 'the CSV source and the S3 sink compared with their underlying libraries').action(
     (options: CommonOptions) => report(options, connectorColumns, (onRound) => benchConnectors(options, onRound)),
   )

@@ -24,6 +24,8 @@ export interface CdcOptions extends CommonOptions {
   /** Whether each JSON record includes its schema. */
   readonly schemas?: true
   readonly sync?: true
+  readonly compact?: true
+  readonly replication?: true
   /** A limit for the heap of each worker. */
   readonly heapMb?: number
 }

@@ -1,11 +1,10 @@
 import { setTimeout as delay } from 'node:timers/promises'
 import { connect } from '@ottla/client'
-import { parseAddress } from '@ottla/connect-databases/sync'
-import { startPostgres } from '@ottla/connect-databases/testing'
-import { BrokerProcess, ConnectProcess, memoryOf, ottla, ottlaFile, runProgram, ToolError } from '@ottla/rig'
+import { memoryOf, ottlaFile, ToolError } from '@ottla/rig'
 import { inTurn, programOf } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import type { CdcOptions } from './cdc.ts'
+import { startDatabase, startWorker } from './sync-stage.ts'
 
 export const syncColumns: readonly Column[] = [
   { measure: 'seconds', title: 'seconds', digits: 1, better: 'less' },
@@ -45,44 +44,22 @@ export async function benchSync(options: CdcOptions, onRound: (round: Round) => 
   }
 }
 
-async function startDatabase() {
-  const server = await startPostgres({ max_wal_size: '8GB' })
-  const url = `postgresql://${server.user}:${server.password}@127.0.0.1:${server.port}/postgres`
-  const address = parseAddress(url)
-  const connection = await address.dialect.connect(address)
-  return {
-    url,
-    connection,
-    /** Runs statements in a session of their own. */
-    sql: (text: string) => server.sql('postgres', text),
-    [Symbol.asyncDispose]: () => connection.close().then(server.stop),
-  }
-}
-
-async function measure(file: string, { rows, heapMb }: CdcOptions, isPeer: boolean): Promise<Record<string, Measures>> {
+async function measure(
+  file: string,
+  { rows, heapMb, compact }: CdcOptions,
+  isPeer: boolean,
+): Promise<Record<string, Measures>> {
   await using source = await startDatabase()
   await using target = await startDatabase()
-  const broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
-  await using _broker = { [Symbol.asyncDispose]: () => broker.dispose() }
-  await using client = await connect({ bootstrapServers: broker.bootstrap })
-  const args = [...(heapMb === undefined ? [] : [`--max-old-space-size=${heapMb}`]), file, 'connect-distributed']
-  const { bootstrap, folder } = broker
-  const worker = await ConnectProcess.prepare(
-    { name: 'ottla', file: process.execPath, args },
-    { bootstrap, folder, groupId: 'sync' },
-  )
-  await using _worker = { [Symbol.asyncDispose]: () => worker.end('SIGKILL') }
-  await worker.start()
+  await using stage = await startWorker(file, heapMb)
+  const { worker } = stage
+  await using client = await connect({ bootstrapServers: stage.broker.bootstrap })
   await source.sql(`CREATE TABLE clock (id int PRIMARY KEY, ms int); INSERT INTO clock VALUES (1, 0); CREATE SCHEMA hidden;
     CREATE TYPE stage AS ENUM ('new');
     CREATE TABLE hidden.orders (id bigint PRIMARY KEY, customer int, note text, total numeric(9, 2), placed timestamptz, stage stage);
     INSERT INTO hidden.orders SELECT n, n % 1000, md5(n::text), n % 9999 / 7.0, now(), 'new' FROM generate_series(1, ${rows}) n`)
-  const places = ['--from', source.url, '--to', target.url, '-b', bootstrap, '--url', `http://${worker.workerId}`]
-  const created = await runProgram(process.execPath, [
-    file,
-    'sync',
-    'create',
-    'shop',
+  await stage.createSync(source, target, [
+    ...(compact ? ['--defaults', 'safe-v2'] : []),
     '--exclude',
     'hidden.*',
     '--set-source',
@@ -90,12 +67,10 @@ async function measure(file: string, { rows, heapMb }: CdcOptions, isPeer: boole
     // The time until the sink finds a new topic would blur the rates.
     '--set-sink',
     'consumer.override.metadata.max.age.ms=500',
-    ...places,
   ])
-  if (created.code !== 0) throw new ToolError(String(created.stderr))
   await worker.until('the first table', async () => (await target.sql('SELECT ms FROM clock')).length > 0)
 
-  const select = async (sql: string) => (await (await target.connection.openCursor(sql)).read(2))[0]?.[0]
+  const { select } = target
   const countRecords = async () => (await client.admin.partitions.bounds({ topic: TOPIC, partition: 0 })).latest
   /** The last row arrives last, and the work tables of a read are dropped with its deletes. */
   const hasArrived = async (part: object) =>
@@ -113,9 +88,7 @@ async function measure(file: string, { rows, heapMb }: CdcOptions, isPeer: boole
       const nowMs = performance.now()
       if (nowMs - startMs > PATIENCE_MS) throw new ToolError(`the copy has not followed ${statement}`)
       // The second statement takes the lock of a write, but adds no record.
-      await source.connection.write([
-        { sql: `UPDATE clock SET ms = ${Math.floor(nowMs)}; DELETE FROM orders WHERE id = 0` },
-      ])
+      await source.write(`UPDATE clock SET ms = ${Math.floor(nowMs)}; DELETE FROM orders WHERE id = 0`)
       waitMs = Math.max(waitMs, performance.now() - nowMs)
       lagMs = Math.max(lagMs, nowMs - Math.max(startMs, Number(await select('SELECT ms FROM clock'))))
       if (second && !migrating && (await countRecords()) > recordCount + 1) migrating = source.sql(second)
@@ -128,7 +101,7 @@ async function measure(file: string, { rows, heapMb }: CdcOptions, isPeer: boole
     // One record announces the read or the new column.
     return {
       seconds,
-      rowsRead: recordCount - before - 1,
+      rowsRead: compact ? undefined : recordCount - before - 1,
       lagMs,
       waitMs,
       peakMb: (await memoryOf(worker.pid)).peakBytes / 1e6,
