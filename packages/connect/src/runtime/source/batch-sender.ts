@@ -18,6 +18,8 @@ interface Run {
   readonly records: EncodedRecord[]
   /** The index of each record in its batch. */
   readonly indexes: number[]
+  /** Whether its only record may exceed the producer's limit. */
+  readonly isLarge: boolean
 }
 
 /** A source is not polled while this many bytes are unacknowledged. */
@@ -44,6 +46,8 @@ export class BatchSender {
   readonly #knownTopics = new Set<string>()
   readonly #requestBytesMax: number
   #inFlightBytes = 0
+  /** Set once a record has failed. A later one would overtake it, because it is sent again after a restart. */
+  #hasFailed = false
   /**
    * A promise chain that calls `onWritten` for each acknowledged batch, in order. After a failure the chain stays
    * rejected, so that later batches get no callback and no offset advances past a lost record.
@@ -80,7 +84,16 @@ export class BatchSender {
     this.#inFlightBytes += sizeBytes
     counters.add('active', count)
     counters.record('activeCount', counters.get('active'))
-    const sent = runs.map((run) => this.#sendRun(run, records, places))
+    const sent: Promise<void>[] = []
+    for (const run of runs) {
+      if (this.#hasFailed) break
+      const sending = this.#sendRun(run, records, places)
+      sent.push(sending)
+      sending.catch(() => {
+        this.#hasFailed = true
+      })
+      if (run.isLarge) await Promise.allSettled(sent)
+    }
     this.#reported = Promise.all([this.#reported, ...sent]).then(async () => {
       await onWritten({ records, places })
       this.#inFlightBytes -= sizeBytes
@@ -109,7 +122,7 @@ export class BatchSender {
       const isLarge = recordBytes > this.#requestBytesMax
       let run = isLarge ? undefined : open.get(record.topic)
       if (run === undefined) {
-        run = { topic: record.topic, records: [], indexes: [] }
+        run = { topic: record.topic, records: [], indexes: [], isLarge }
         runs.push(run)
         if (isLarge) open.delete(record.topic)
         else open.set(record.topic, run)

@@ -63,11 +63,11 @@ async function run(
 
 const withLarge = once(record(1), record(2, { value: 'x'.repeat(2_000_000) }), record(3))
 
-test('stores no offset past a record that could not be written', () =>
+test('writes no record and stores no offset past a record that could not be written', () =>
   simulateConnect(async (simulated) => {
     const { task, offset } = await run(simulated, withLarge)
     expect(task()).toMatchObject({ state: 'FAILED', trace: expect.stringContaining('max.request.size') })
-    expect(await offset()).toBeUndefined()
+    expect([await offset(), await simulated.values('out')]).toEqual([undefined, ['1']])
   }))
 
 test.each([
