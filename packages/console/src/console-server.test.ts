@@ -183,6 +183,15 @@ describe('without sign-in', () => {
     expect(copy.status).toBe(403)
   })
 
+  it('keeps the partition of a message that is copied to its own topic', async () => {
+    await client.admin.topics.create([{ name: 'accounts', partitions: 2 }])
+    for (const partition of [0, 1]) {
+      await client.produce('accounts', [{ key: 'ann', value: 'open', partition }])
+      const copy = await served.ask('/api/copy-message', { topic: 'accounts', partition, offset: 0, to: 'accounts' })
+      expect(JSON.parse(copy.text)).toMatchObject({ partition, offset: 1 })
+    }
+  })
+
   it('replays only the dead letters of the preview, and never out of a mask', async () => {
     const headers = Object.entries({ topic: 'retried', message: 'bad card 4111' }).map(([name, value]) => ({
       key: `__streams.errors.${name}`,

@@ -40,7 +40,10 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
     if (values.valueFormat === undefined) throw new Error("The topic's schemas are still loading; try again")
     const headers = pairsOf(values.headers).map(([key, value]) => ({ key, value }))
     const message = { key: part('key'), value: part('value'), headers }
-    return writtenText(await change('write-message', { topic, partition: numberOf(values.partition), ...message }))
+    // Its producer may have had another partitioner, and a tombstone deletes a key only in its own partition.
+    const hasSameKey = like !== undefined && message.key.format !== 'null' && message.key.text === like.key?.text
+    const partition = numberOf(values.partition) ?? (hasSameKey ? like.partition : undefined)
+    return writtenText(await change('write-message', { topic, partition, ...message }))
   }
   return (
     <Action

@@ -146,7 +146,9 @@ export const messageChanges = {
     // A message with masked fields is not copied, because the copy would either reveal those fields or lose them.
     if (isMasked) throw new HttpError(403, 'A message with masked fields cannot be copied')
     if (isControl) throw new HttpError(400, 'Only brokers write control records')
-    return writeRecords(context.client, to, [{ key, value, headers }])
+    // Its producer may have had another partitioner, and order and compaction hold only within a partition.
+    const partition = to === place.topic && key !== null ? place.partition : undefined
+    return writeRecords(context.client, to, [{ key, value, headers, ...(partition !== undefined && { partition }) }])
   }),
 
   'import-messages': call(
