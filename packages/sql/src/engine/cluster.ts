@@ -5,6 +5,8 @@ export interface TopicState {
   readonly partitions: number
   readonly replicas: number
   readonly retentionMs?: number | undefined
+  /** The topic's name, if its retention is unknown for lack of a permission. */
+  readonly hiddenRetentionOf?: string | undefined
 }
 
 /** A topic to create. An undefined replica count leaves the choice to the brokers. */

@@ -86,6 +86,12 @@ export async function planTopic(
     })
   }
   const retentionMs = cleanup === 'compact' ? undefined : (wanted.RETENTION_MS ?? defaults.retentionMs)
+  if (cleanup !== 'compact' && retentionMs === undefined && defaults.hiddenRetentionOf !== undefined) {
+    const text = `The topic ${name} cannot inherit its retention: neither the SQL server's login nor yours has DescribeConfigs on the topic ${defaults.hiddenRetentionOf}.`
+    throw new SqlError('invalid-topic', text, {
+      hint: 'Grant that permission, or set RETENTION_MS in the WITH clause.',
+    })
+  }
   const configs = {
     'cleanup.policy': cleanup,
     ...(retentionMs !== undefined && { 'retention.ms': String(retentionMs) }),

@@ -34,11 +34,17 @@ export class KafkaCluster implements Cluster {
     await this.#waitForDeletion?.(name)
     const partitions = (await describeTopic(this.#client, name))?.partitions
     if (partitions === undefined) return undefined
-    // A server that may not read the topic's settings leaves the retention of a new topic to the brokers.
-    const [configs] = await this.#own.admin.configs.describe([{ type: 'topic', name }], { names: ['retention.ms'] })
-    const retention = configs?.error === undefined ? configs?.settings[0]?.value : undefined
-    const retentionMs = retention == null ? undefined : Math.min(Number(retention), Number.MAX_SAFE_INTEGER)
-    return { partitions: partitions.length, replicas: partitions[0]?.replicas.length ?? 1, retentionMs }
+    const size = { partitions: partitions.length, replicas: partitions[0]?.replicas.length ?? 1 }
+    for (const { admin } of [this.#own, this.#client]) {
+      const outcomes = await admin.configs.describe([{ type: 'topic', name }], { names: ['retention.ms'] })
+      if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') continue
+      const retention = outcomes[0]?.error === undefined ? outcomes[0]?.settings[0]?.value : undefined
+      return {
+        ...size,
+        retentionMs: retention == null ? undefined : Math.min(Number(retention), Number.MAX_SAFE_INTEGER),
+      }
+    }
+    return { ...size, hiddenRetentionOf: name }
   }
 
   async sampleKeys(topic: string, partitionCount: number): Promise<SampledKey[]> {

@@ -6,6 +6,7 @@ import { describeTopic } from '../cluster/kafka-cluster.ts'
 import { readTopicIds } from '../cluster/query-origin.ts'
 import { inputTopicsOf } from '../queries/query-application.ts'
 import type { ServiceContext } from '../service-context.ts'
+import { ServiceError } from '../service-error.ts'
 import { listNewWriters, startsAtEnd } from './new-writers.ts'
 import { listOffsets } from './staging.ts'
 
@@ -51,9 +52,15 @@ async function findLostInput(
     if (partition >= 0)
       return `the records before offset ${starts[partition]} of ${topic}-${partition} have been deleted`
     if (type === 'TABLE' && !versioned.includes(step)) continue
-    const [configs] = succeeded(
-      await client.admin.configs.describe([{ type: 'topic', name: topic }], { names: ['cleanup.policy'] }),
-    )
+    const outcomes = await client.admin.configs.describe([{ type: 'topic', name: topic }], {
+      names: ['cleanup.policy'],
+    })
+    if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED')
+      throw new ServiceError(
+        'deniedByKafka',
+        "The SQL server's login needs DescribeConfigs on the sources' topics, to check that they are not compacted.",
+      )
+    const [configs] = succeeded(outcomes)
     if (configs?.settings[0]?.value?.includes('compact'))
       return `compaction may have removed records of ${topic} that the query needs`
   }
