@@ -77,7 +77,8 @@ export function sourceSettings(name: string, isIceberg: boolean): Properties {
 
 /** The settings with which a new sync uses compact records. Each has many rows, so the sink takes fewer at a time, and a wait for a new topic would be much of a first copy. */
 export const compactSettings = {
-  source: { 'copy.record.format': 'compact' },
+  // Each chunk costs the source a query of its catalog.
+  source: { 'copy.record.format': 'compact', 'incremental.snapshot.chunk.size': '16384' },
   sink: { 'consumer.override.max.poll.records': '100', 'consumer.override.metadata.max.age.ms': '1000' },
 }
 
