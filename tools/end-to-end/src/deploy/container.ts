@@ -147,7 +147,7 @@ function wrapCommand({ image, hostname, command = image.command, env, user }: Co
   ]
 }
 
-function createStartScript(spec: ContainerSpec): string {
+export function createStartScript(spec: ContainerSpec): string {
   const { image, hostname, mounts = [] } = spec
   const { root } = image
   const devices = image.isWritable ? ['/dev/null', '/dev/zero', '/dev/random', '/dev/urandom'] : ['/dev']
@@ -162,12 +162,17 @@ function createStartScript(spec: ContainerSpec): string {
       ...(readOnly ? [['mount', '-o', 'remount,bind,ro', path]] : []),
     ]
   }
+  // As in Docker, a directory must not hide a mount inside it that was listed earlier.
+  const parentsFirst = mounts.toSorted((one, other) => one.target.split('/').length - other.target.split('/').length)
   mkdirSync(join(root, 'proc'), { recursive: true })
   return [
-    ['hostname', hostname],
+    // The hostname command rejects an underscore, which Docker accepts. Only the machine's root may write the file instead.
+    hostname.includes('_')
+      ? ['sh', '-c', 'printf %s "$0" >/proc/sys/kernel/hostname', hostname]
+      : ['hostname', hostname],
     ['mount', '--rbind', root, root],
     ['mount', '-t', 'proc', '-o', 'ro', 'proc', join(root, 'proc')],
-    ...[...image.mounts, ...machine, ...mounts].flatMap(bind),
+    ...[...image.mounts, ...machine, ...parentsFirst].flatMap(bind),
     ...(image.isWritable ? [] : [['mount', '-o', 'remount,bind,ro', root]]),
     ['exec', ...wrapCommand(spec)],
   ]
