@@ -69,6 +69,21 @@ it('fails on a log line or a warning, unless Node announces a deprecation', asyn
   ])
 })
 
+it('prints a failure once, with its file, while that file still runs', async () => {
+  using clone = new TemporaryClone(
+    oneFile(`import { existsSync } from 'node:fs'
+      it('fails', () => { throw new Error('broken') })
+      it('waits', () => expect.poll(() => existsSync(import.meta.dirname + '/seen'), { timeout: 60_000 }).toBe(true), 90_000)`),
+  )
+  const failures: string[] = []
+  const print = (line: string) => {
+    if (line.includes('broken')) failures.push(line)
+    clone.write({ 'packages/a/src/seen': '' })
+  }
+  expect((await clone.runTests({ members, print })).at(-1)).toBe('1 passed, 1 failed, 0 skipped')
+  expect(failures).toEqual(['FAILED  packages/a/src/a.test.ts > fails (line 2): broken'])
+})
+
 it('lists retries', async () => {
   const files = oneFile("it('replays', ({ annotate }) => annotate('timed out', 'retry'))")
   expect(await summarize(files, { members })).toEqual([

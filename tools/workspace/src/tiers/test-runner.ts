@@ -8,6 +8,7 @@ import {
   createVitest,
   MinimalReporter,
   type PoolOptions,
+  type TestCase,
   type TestModule,
   type TestSpecification,
   type Vitest,
@@ -68,6 +69,20 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     }
   }
 
+  const shown = new Set<string>()
+  const showFailures = ({ failures }: Results) => {
+    for (const failure of failures) if (!shown.has(failure)) print(`FAILED  ${failure}`)
+    for (const failure of failures) shown.add(failure)
+  }
+  // Some files go on for minutes after a test has failed.
+  const onTestCaseResult = (test: TestCase) => {
+    const result = test.result()
+    if (result.state !== 'failed') return
+    const ofTest = new Results()
+    ofTest.addFailure(`${test.module.relativeModuleId} > ${test.fullName}`, result.errors[0])
+    showFailures(ofTest)
+    store.forget(files.get(test.module.relativeModuleId)!)
+  }
   const onTestModuleEnd = (module: TestModule) => {
     const file = files.get(module.relativeModuleId)!
     unfinished.delete(file)
@@ -77,7 +92,7 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       const ofGroup = new Results()
       ofGroup.addFile(module, tests, run.rejectsSkips)
       if (group === file.groups[0]) ofGroup.failures.push(...findLostTags(module))
-      for (const failure of ofGroup.failures) print(`FAILED  ${failure}`)
+      showFailures(ofGroup)
       for (const sum of [file.results, results.get(group)!]) sum.add(ofGroup)
       if (![...unfinished].some(({ groups }) => groups.includes(group)))
         print(formatOutcome(group, results.get(group)!))
@@ -87,7 +102,10 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
   const onUnhandledError = (error: { message?: string; VITEST_TEST_PATH?: string }) => {
     const file = files.get(toName(root, error.VITEST_TEST_PATH ?? root))
     print(`FAILED  an unhandled error${file ? ` during ${file.name}` : ''}: ${error.message}`)
-    suspect(file?.worker ? [file.worker] : workers)
+    // The pool reports the workers that have died at the end of the run, and does not name their files.
+    const causes = error.message?.startsWith('[vitest-pool]: Worker') ? [...unfinished] : [file]
+    const some = causes.flatMap((cause) => cause?.worker ?? [])
+    suspect(some.length > 0 ? some : workers)
   }
 
   // Tests also wait for sockets and other processes, above all in the second tier.
@@ -127,7 +145,7 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     watch: false,
     maxWorkers: max,
     pool: { name: 'traced', createPoolWorker },
-    reporters: [...(run.isQuiet ? [] : [new FailureReporter()]), { onTestModuleEnd }],
+    reporters: [...(run.isQuiet ? [] : [new FailureReporter()]), { onTestCaseResult, onTestModuleEnd }],
     sequence: { sequencer: InGivenOrder },
     onUnhandledError,
   }

@@ -202,6 +202,16 @@ it.each([
   expect(readdirSync(join(clone.storeFolder, 'passes'))).toEqual([])
 })
 
+it('keeps the passes of other workers when one dies', async () => {
+  using clone = new TemporaryClone({
+    [fileOf('a')]: testOf("'good'"),
+    [fileOf('b')]: "it('dies', () => process.kill(process.pid, 'SIGKILL'))",
+  })
+  await clone.runTests({ members })
+  const lines = await clone.runTests({ members })
+  expect([listFailed(lines), lines.at(-2)]).toEqual([['b'], expect.stringMatching(/^1 reused/)])
+})
+
 it('stores a pass while other files still run', async () => {
   using clone = new TemporaryClone({ [fileOf('a')]: testOf("'good'") })
   const passes = JSON.stringify(join(clone.storeFolder, 'passes'))

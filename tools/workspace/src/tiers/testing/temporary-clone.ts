@@ -11,6 +11,7 @@ import { runTests, type TestRun } from '../test-runner.ts'
 const CONFIG = `export default { test: {
   globals: true,
   isolate: false,
+  testTimeout: 300_000,
   server: { deps: { external: [/\\/dist\\//] } },
   tags: ${JSON.stringify([...suites, LONG].map(({ name }) => ({ name })))},
 } }`
