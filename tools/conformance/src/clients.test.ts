@@ -13,7 +13,7 @@ import { scenarios as allScenarios } from './scenarios/index.ts'
 const columns = clientColumns.filter(({ isJava }) => !isJava)
 const scenarios = allScenarios.filter(({ needs }) => !needs.includes('console tools'))
 const wholeRunMs = 120 * 60_000
-const CLIENTS_IN_CI = ['confluent-kafka']
+const CLIENTS_IN_CI = ['confluent-kafka', 'ottla client']
 
 describe.each(columns.map((column) => [column.name, column] as const))('%s', (client, column) => {
   const retries: { scenario: string; reason: string }[] = []

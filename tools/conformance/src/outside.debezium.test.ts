@@ -1,5 +1,4 @@
 // @module-tag outside
-// @module-tag long
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type DatabaseServer, type MongodbServer, startMongodb } from '@ottla/connect-databases/testing'

@@ -9,7 +9,7 @@ import { adopt, ottla, runProgram, workspaceFolder } from '@ottla/rig'
 import { parseCodeBlocks, readCodeBlocks, runMarkOf } from '@ottla/rig/code-blocks'
 import { startBroker } from '@ottla/testing'
 import { build } from 'esbuild'
-import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CLIENT_PAGES, PageReader } from './page-reader.ts'
 import { buildLibraries, ReaderProject } from './reader-project.ts'
 import { canFollowTablesPage, followTablesPage, TABLES_PAGE } from './tables-page.ts'
@@ -161,13 +161,7 @@ describe('a reader who follows a page', { timeout: 900_000 }, () => {
     await buildLibraries()
   })
 
-  for (const page of pages) {
-    // The Streams examples are all started in the same way, and the first tier tests their topologies.
-    const tags = /^examples\/streams\/src\/(?!word-count)/.test(page) ? ['long'] : []
-    test(`gets the output that ${page} shows`, { tags }, (context) => followPage(page, context))
-  }
-
-  async function followPage(page: string, { skip }: TestContext): Promise<void> {
+  test.for(pages)('gets the output that %s shows', async (page, { skip }) => {
     let steps = blocks.filter((block) => block.page === page)
     const missing = []
     for (const program of ['kcat', 'curl']) {
@@ -188,9 +182,9 @@ describe('a reader who follows a page', { timeout: 900_000 }, () => {
       expect(read(join(project.folder, 'src'))).toEqual(read(join(root, 'examples/tutorial/src')))
     }
     skip(missing.length > 0, `the blocks that need ${missing.join(' or ')} did not run, because it is not installed`)
-  }
+  })
 
-  test('can start the finished tutorial, stop it with Ctrl-C and start it again', { tags: 'long' }, async () => {
+  test('can start the finished tutorial, stop it with Ctrl-C and start it again', async () => {
     await using project = await ReaderProject.create()
     project.copy('examples/tutorial', '.')
     expect(await project.start('tsc').ended).toBe(0)

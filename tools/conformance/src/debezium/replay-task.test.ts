@@ -7,9 +7,6 @@ import { postgres } from './postgres.ts'
 import { readScenarios } from './replay.ts'
 import { replayTask } from './replay-task.ts'
 
-/** CI replays every third scenario of each database. */
-const CI_STRIDE = 3
-
 for (const [database, program, files] of [
   [postgres, findPostgres(), ['postgres', 'postgres-more']],
   [mariadb, findMariadb(), ['mariadb', 'mariadb-more']],
@@ -25,12 +22,9 @@ for (const [database, program, files] of [
     })
     afterAll(() => server.stop())
 
-    for (const [index, scenario] of scenarios.entries()) {
-      const tags = index % CI_STRIDE === 0 ? [] : ['long']
-      test(`writes Debezium's bytes in the scenario ${scenario.name}`, { tags }, async () => {
-        const { notes, differences } = await replayTask(database, server, scenario)
-        expect([...notes, ...differences]).toEqual([])
-      })
-    }
+    test.for(scenarios)("writes Debezium's bytes in the scenario $name", async (scenario) => {
+      const { notes, differences } = await replayTask(database, server, scenario)
+      expect([...notes, ...differences]).toEqual([])
+    })
   })
 }

@@ -1,5 +1,4 @@
 // @module-tag end-to-end
-// @module-tag long
 import {
   appendFileSync,
   cpSync,

@@ -1,5 +1,4 @@
 // @module-tag end-to-end
-// @module-tag long
 import { once } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'

@@ -1,5 +1,4 @@
 // @module-tag browser
-// @module-tag long
 import { readFileSync } from 'node:fs'
 import { type Client, connect } from '@ottla/client'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'

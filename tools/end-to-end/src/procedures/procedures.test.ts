@@ -139,7 +139,7 @@ describe.each(['static', 'dynamic'])('with a %s quorum, the manual loses no ackn
     }),
   )
 
-  procedure('when a disk is given up, and another is added later', async () => {
+  procedureInCi('when a disk is given up, and another is added later', async () => {
     await whileStopped(3, () => setLogDirs(3, ['disk-a']))
     cluster.remove(3, ['disk-b'])
     setLogDirs(3, ['disk-a', 'disk-b'])

@@ -1,5 +1,4 @@
 // @module-tag end-to-end
-// @module-tag long
 import { cpSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { succeeded } from '@ottla/client'

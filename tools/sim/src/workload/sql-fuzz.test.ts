@@ -9,8 +9,7 @@ import { runCase, sqlFuzzWorkload } from './sql-fuzz.ts'
 
 const SITUATIONS = [...RARE_SHAPES, 'open-state-is-older-than-retention', 'source-has-other-partitioner']
 
-describe('sql-fuzz', () => itRunsSeeds(sqlFuzzWorkload, 1, 25, SITUATIONS))
-describe('sql-fuzz', { tags: 'long' }, () => itRunsSeeds(sqlFuzzWorkload, 26, 150, SITUATIONS))
+describe('sql-fuzz', () => itRunsSeeds(sqlFuzzWorkload, 1, 150, SITUATIONS))
 
 it('reports a difference from SQLite, and shrinks it to a few records', { tags: 'long' }, async () => {
   const drawn = drawCase(new SeededRandom('sql-fuzz 4'))
