@@ -91,7 +91,7 @@ export class Reading {
 
   /** The records or batches that the application is processing. */
   get current(): readonly Taken<unknown>[] {
-    return this.#active === undefined ? this.#delivered : [...this.#active.calls].flatMap(({ items }) => items)
+    return this.#active === undefined ? this.#delivered : this.#active.calls.flatMap(({ items }) => items)
   }
 
   /** Returns the first offset of a partition that `run` holds or has yet to call, if later records can pass it. */
@@ -198,17 +198,17 @@ export class Reading {
       const runReader = createRunReader<R, BatchOf<R>>(context, {
         start: () => this.#requestMore(),
         onHandlerEnded: () => {
-          if (this.#active?.calls.size === 0) this.#hooks.onHandlersDone()
+          if (this.#active?.calls.length === 0) this.#hooks.onHandlersDone()
         },
         busy: (active, isPassing) => {
           this.#active = active
           this.#isPassing = isPassing
           this.#handlersSince = () => {
             const oldestMs = active.findBusySinceMs()
-            const areAllWaiting = oldestMs === undefined && active.calls.size > 0
+            const areAllWaiting = oldestMs === undefined && active.calls.length > 0
             return options.busySince === undefined || areAllWaiting ? oldestMs : options.busySince()
           }
-          this.#closeWait.watchHandlers(() => active.calls.size)
+          this.#closeWait.watchHandlers(() => active.calls.length)
         },
         check: (sinceMs, describe) => this.blocks.check(sinceMs, this.#cluster.clock.monotonicMs(), describe),
         send: this.#hooks.send,

@@ -73,7 +73,7 @@ export class ShareRun {
       policy,
       concurrency: options.concurrency ?? 1,
     })
-    reader.closeWait.watchHandlers(() => this.runner.calls.size)
+    reader.closeWait.watchHandlers(() => this.runner.calls.length)
   }
 
   /** Calls the handler until the consumer ends. Rejects with the first unhandled error once the other calls are done. */

@@ -20,11 +20,14 @@ export class CallTimeoutError extends Error {
 
 /** The context of one call. It creates its signal on first use, because that takes microseconds. */
 export class RunningCall implements CallContext {
+  /** When the call began, on the monotonic clock. */
+  readonly startMs: number
   readonly #clock: Clock
   #controller: AbortController | undefined
   #isAbandoned = false
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, startMs: number) {
+    this.startMs = startMs
     this.#clock = clock
   }
 

@@ -57,6 +57,8 @@ export class CallOrder<Item> {
   readonly #lanes = new Map<unknown, Lane<Item>>()
   /** Includes every batch that is first in all its lanes, if those are free. */
   readonly #candidates: Batch<Item>[] = []
+  /** The lane that became empty last stays in the map, because the next record is usually of the same partition. */
+  #idleLane: Lane<Item> | undefined
   #queuedCount = 0
   #parkedCount = 0
   #parkedBytes = 0
@@ -251,7 +253,12 @@ export class CallOrder<Item> {
       first.isCandidate = true
       return
     }
-    if (!lane.blocks?.size) this.#lanes.delete(lane.id)
+    if (!lane.blocks?.size && lane !== this.#idleLane) {
+      const idle = this.#idleLane
+      const isUnused = idle !== undefined && idle.queue.length === 0 && !idle.blocks?.size
+      if (isUnused && this.#lanes.get(idle.id) === idle) this.#lanes.delete(idle.id)
+      this.#idleLane = lane
+    }
     if (lane.parkedCount < LANE_PARKED_MAX) this.#ordering.onLaneOpen?.(lane.id, true)
   }
 }

@@ -49,8 +49,6 @@ export class CallRunner<Item> {
   readonly #options: RunnerOptions
   readonly #clock: Clock
   readonly #schedule: CallSchedule<Item>
-  /** The calls whose promises are pending. */
-  readonly #pending = new Map<Call<Item>, RunningCall>()
   readonly #removeFromWatch: () => void
   #timer: Timer | undefined
   #timerDueMs = NEVER
@@ -99,7 +97,7 @@ export class CallRunner<Item> {
   }
 
   get isCalling(): boolean {
-    return this.#pending.size > 0 || this.#state !== 'idle'
+    return this.#schedule.calls.some(({ context }) => context !== undefined) || this.#state !== 'idle'
   }
 
   /** The time until the next retry. */
@@ -109,7 +107,7 @@ export class CallRunner<Item> {
   }
 
   /** The calls that are running or wait for a retry, oldest first. */
-  get calls(): ReadonlySet<{ readonly items: readonly Item[] }> {
+  get calls(): readonly { readonly items: readonly Item[] }[] {
     return this.#schedule.calls
   }
 
@@ -143,8 +141,8 @@ export class CallRunner<Item> {
 
   /** Aborts the signals of the calls that have only such items, which must be lost. */
   abort(matches: (item: Item) => boolean): void {
-    for (const [{ items }, context] of this.#pending) {
-      if (items.every(matches)) context.abandon()
+    for (const { items, context } of [...this.#schedule.calls]) {
+      if (items.every(matches)) context?.abandon()
     }
   }
 
@@ -177,6 +175,7 @@ export class CallRunner<Item> {
     for (let call = this.#schedule.next(nowMs); call !== undefined; call = this.#schedule.next(nowMs)) {
       this.#start(call)
       if (this.#schedule.isEmpty) break
+      if (call.context !== undefined && !this.#schedule.hasBacklog) break
       nowMs = this.#nowMs()
       if (nowMs - sinceMs <= TURN_MS) continue
       this.#yield()
@@ -225,7 +224,7 @@ export class CallRunner<Item> {
   #invoke(call: Call<Item>): void {
     const caller = this.#caller
     const { step, items } = call
-    const context = new RunningCall(this.#clock)
+    const context = new RunningCall(this.#clock, call.startMs - this.#aheadMs)
     const turn = this.#options.policy?.needsEvidence ? this.#watchTurn() : this.#turn
     let result: unknown
     try {
@@ -243,17 +242,17 @@ export class CallRunner<Item> {
 
   #await(call: Call<Item>, result: unknown, context: RunningCall, turn: number): void {
     const onDone = (value: unknown) => {
-      this.#pending.delete(call)
+      call.context = undefined
       this.#onSucceeded(call, value, turn !== this.#turn)
       this.#pump()
     }
     const onFailed = (error: unknown) => {
-      this.#pending.delete(call)
+      call.context = undefined
       if (context.isAbandoned) this.#giveUp(call)
       else this.#onFailed(call, error, turn !== this.#turn)
       this.#pump()
     }
-    this.#pending.set(call, context)
+    call.context = context
     if (this.#caller.awaitResult === undefined) Promise.resolve(result).then(onDone, onFailed)
     else this.#caller.awaitResult(result, onDone, onFailed)
   }

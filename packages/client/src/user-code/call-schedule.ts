@@ -62,6 +62,8 @@ export interface Call<Item> {
   /** The failure for which the record is set aside. */
   failure: Failure | undefined
   obstacle: Obstacle<Item> | undefined
+  /** Its owner keeps this here while the result is pending. */
+  context: { abandon(): void } | undefined
 }
 
 /**
@@ -72,7 +74,8 @@ export class CallSchedule<Item> {
   readonly #rules: ScheduleRules<Item>
   readonly #order: CallOrder<Item>
   readonly #evidence: Evidence<Held<Item>>
-  readonly #calls = new Set<Call<Item>>()
+  /** A set would cost more than the rest of a call, because it must hash each new object. */
+  readonly #calls: Call<Item>[] = []
   /** The calls that are not running, and when they are due. */
   readonly #waiting = new Map<Call<Item>, number>()
   #sizeMax = Number.POSITIVE_INFINITY
@@ -86,7 +89,7 @@ export class CallSchedule<Item> {
   }
 
   /** The calls that are running or wait for a retry, oldest first. */
-  get calls(): ReadonlySet<Call<Item>> {
+  get calls(): readonly Call<Item>[] {
     return this.#calls
   }
 
@@ -98,9 +101,15 @@ export class CallSchedule<Item> {
     return this.#order.queuedCount === 0 && this.heldCount === 0
   }
 
+  /** Whether any item is not being called. */
+  get hasBacklog(): boolean {
+    return this.#order.queuedCount > this.#calls.length || this.#waiting.size > 0 || this.heldCount > 0
+  }
+
   /** Whether an item waits for something that may take any time. */
   get isStalled(): boolean {
     if (this.heldCount > 0) return true
+    if (this.#waiting.size === 0) return false
     for (const { obstacle } of this.#waiting.keys()) if (obstacle !== undefined) return true
     return false
   }
@@ -108,7 +117,10 @@ export class CallSchedule<Item> {
   /** Whether the owner should add more items. */
   get hasRoom(): boolean {
     const { concurrency } = this.#rules
-    if (this.#calls.size >= concurrency || this.#order.queuedCount - this.#calls.size >= concurrency * QUEUED_PER_CALL)
+    if (
+      this.#calls.length >= concurrency ||
+      this.#order.queuedCount - this.#calls.length >= concurrency * QUEUED_PER_CALL
+    )
       return false
     return !this.#order.isFull && !this.#evidence.isFull
   }
@@ -120,7 +132,8 @@ export class CallSchedule<Item> {
 
   /** Returns the next call to make now. Its owner must end it with `onSucceeded`, `onFailed` or `cancel`. */
   next(nowMs: number): Call<Item> | undefined {
-    const call = this.#takeDue(nowMs) ?? (this.#calls.size < this.#rules.concurrency ? this.#takeNew(nowMs) : undefined)
+    const call =
+      this.#takeDue(nowMs) ?? (this.#calls.length < this.#rules.concurrency ? this.#takeNew(nowMs) : undefined)
     if (call === undefined) return undefined
     call.startTick = this.#evidence.nextTick()
     call.startMs = nowMs
@@ -132,7 +145,7 @@ export class CallSchedule<Item> {
   findDueMs(nowMs: number): number {
     let dueMs = Number.POSITIVE_INFINITY
     if (this.#waiting.size > 0) for (const one of this.#waiting.values()) dueMs = Math.min(dueMs, one)
-    if (this.heldCount === 0 || this.#calls.size >= this.#rules.concurrency) return dueMs
+    if (this.heldCount === 0 || this.#calls.length >= this.#rules.concurrency) return dueMs
     return Math.min(dueMs, this.#findRetry(nowMs)?.dueMs ?? dueMs)
   }
 
@@ -201,7 +214,7 @@ export class CallSchedule<Item> {
     }
     const removed: Item[] = []
     const running = new Set<unknown>(
-      [...this.#calls].map(({ source }) => ('batch' in source ? source.batch : source.suspect)),
+      this.#calls.map(({ source }) => ('batch' in source ? source.batch : source.suspect)),
     )
     for (const suspect of [...this.#evidence.suspects]) {
       const { block } = suspect.item
@@ -220,7 +233,7 @@ export class CallSchedule<Item> {
 
   listObstacles(): Obstacle<Item>[] {
     const held = [...this.#evidence.suspects].filter((suspect) => this.#evidence.lacksWitness(suspect))
-    return [...[...this.#calls].flatMap(({ obstacle }) => obstacle ?? []), ...held.map(({ item }) => item.obstacle)]
+    return [...this.#calls.flatMap(({ obstacle }) => obstacle ?? []), ...held.map(({ item }) => item.obstacle)]
   }
 
   /** Restarts the count of consecutive dead letters. */
@@ -291,19 +304,21 @@ export class CallSchedule<Item> {
       waitCount: 0,
       failure: undefined,
       obstacle: undefined,
+      context: undefined,
     }
-    this.#calls.add(call)
+    this.#calls.push(call)
     return call
   }
 
   /** With `isFinished`, the items leave their batch or stop being held. */
   #end(call: Call<Item>, isFinished: boolean): void {
     const { source, items } = call
-    this.#calls.delete(call)
+    if (this.#calls.at(-1) === call) this.#calls.pop()
+    else this.#calls.splice(this.#calls.indexOf(call), 1)
     if ('batch' in source) {
       const { batch } = source
       if (isFinished) {
-        batch.items = batch.items.slice(items.length)
+        batch.items = items === batch.items ? [] : batch.items.slice(items.length)
         batch.suspectCount = Math.max(0, batch.suspectCount - items.length)
       }
       this.#order.release(batch)

@@ -124,8 +124,8 @@ export class HandlerRun<Item> {
    */
   #canTake(): boolean {
     const { calls, hasRoom } = this.#runner
-    if (!hasRoom || calls.size === 0) return hasRoom
-    return !calls.values().next().value!.items.some(isOfLostPartition)
+    if (!hasRoom || calls.length === 0) return hasRoom
+    return !calls[0]!.items.some(isOfLostPartition)
   }
 
   #add(items: Taken<Item>[]): void {
@@ -209,7 +209,7 @@ export class HandlerRun<Item> {
   #callHandler(items: readonly Taken<Item>[], context: RunningCall, transaction?: Transaction): unknown {
     const { reader, handler, takesContext, kind, timeoutMs } = this.#options
     const argument = kind.argumentOf(items)
-    const sinceMs = reader.clock.monotonicMs()
+    const sinceMs = transaction === undefined ? context.startMs : reader.clock.monotonicMs()
     let result: unknown
     if (transaction === undefined) result = takesContext ? handler(argument, context) : handler(argument)
     else result = takesContext ? handler(argument, transaction, context) : handler(argument, transaction)
