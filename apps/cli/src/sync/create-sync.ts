@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util'
 import { clientOptionsOf } from '@ottla/app-kit/cluster-access'
 import type { Properties } from '@ottla/connect'
 import {
@@ -53,10 +54,7 @@ export async function createSync(name: string, options: CreateOptions): Promise<
     exclude,
     replaces: options.replace === true,
     kafka: readKafkaSettings(options),
-    defaults:
-      options.defaults ??
-      options.setSource?.defaults ??
-      (options.print ? undefined : await connectors.findWorkerDefaults(names.sink)),
+    defaults: options.defaults,
     overrides: { source: options.setSource ?? {}, sink: options.setSink ?? {} },
   })
   if (include && plan.tables.length === 0) throw new InputError('--include matches no table that the user can see')
@@ -81,11 +79,16 @@ export async function createSync(name: string, options: CreateOptions): Promise<
   const [leftover] = await withClient(options, (client) => listTopics(client, name))
   if (leftover !== undefined)
     throw new InputError(`the topic ${leftover} exists, and would be copied too; delete it, or choose another name`)
-  await connectors.api.create(names.sink, plan.sink)
-  await connectors.api.create(names.source, plan.source).catch(async (error: unknown) => {
+  const { config: stored } = await connectors.api.create(names.sink, plan.sink)
+  try {
+    // A worker shows its defaults only in the settings of a connector that has inherited them.
+    const { source, sink } = plan.withWorkerDefaults(plan.sink.defaults === undefined ? stored.defaults : undefined)
+    if (!isDeepStrictEqual(sink, plan.sink)) await connectors.api.configure(names.sink, sink)
+    await connectors.api.create(names.source, source)
+  } catch (error) {
     await connectors.api.delete(names.sink)
     throw error
-  })
+  }
   const keyless = plan.tables.filter(({ key }) => key.length === 0).map(labelOf)
   if (keyless.length > 0)
     printNotice(

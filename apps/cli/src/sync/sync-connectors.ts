@@ -27,10 +27,6 @@ export interface Connector {
 /** A sync whose creation or deletion was interrupted has only one connector. */
 export type Sync = { readonly name: string } & Partial<Record<'source' | 'sink', Connector>>
 
-interface Validation {
-  readonly configs: readonly { readonly value: { readonly name: string; readonly value: string | null } }[]
-}
-
 const WORKER = {
   name: 'a Connect worker',
   advice: 'use --url for another worker, or start the broker with --with connect, or with --with tables for Iceberg',
@@ -54,18 +50,6 @@ export class SyncConnectors {
       if (name !== undefined) syncs.set(name, { ...syncs.get(name), name, [role]: { ...statuses[connector], info } })
     }
     return [...syncs.values()].sort((one, other) => one.name.localeCompare(other.name))
-  }
-
-  /** Returns the name of the defaults that the worker would give a new connector, unless they are the ordinary ones. */
-  async findWorkerDefaults(name: string): Promise<string | undefined> {
-    const plugin = 'io.debezium.connector.jdbc.JdbcSinkConnector'
-    const { configs } = await this.api.validate<Validation>(
-      plugin,
-      { name, 'connector.class': plugin },
-      { warnings: false },
-    )
-    const defaults = configs.find(({ value }) => value.name === 'defaults')?.value.value
-    return defaults === 'compatible' ? undefined : (defaults ?? undefined)
   }
 
   async find(name: string): Promise<Sync> {

@@ -334,4 +334,16 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     )
     await succeed('delete', name, '--yes')
   })
+
+  test("uses compact records if the worker's defaults are safe-v2", async () => {
+    const url = await site.startWorker('defaults=safe-v2')
+    const places = ['--from', site.urlOf(site.postgres, 'postgres'), '--to', `sqlite:${join(site.folder, 'safe.db')}`]
+    const created = await runOttla('sync', 'create', 'safe', ...places, '-b', site.broker, '--url', url)
+    expect(created.code, created.err).toBe(0)
+    const read = async (role: string) => (await fetch(`${url}/connectors/sync-safe-${role}/config`)).json()
+    expect([await read('source'), await read('sink')]).toMatchObject([
+      { defaults: 'safe-v2', 'copy.record.format': 'compact' },
+      { defaults: 'safe-v2', 'consumer.override.max.poll.records': '100' },
+    ])
+  })
 })

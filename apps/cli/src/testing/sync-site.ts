@@ -1,11 +1,11 @@
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { BINLOG_FLAGS, type DatabaseServer, startMariadb, startPostgres } from '@ottla/connect-databases/testing'
-import { expect } from 'vitest'
+import { expect, onTestFinished } from 'vitest'
 import { runOttla } from './run-ottla.ts'
 import { eventually, findAddresses } from './secured-platform.ts'
 
@@ -54,6 +54,18 @@ export async function startSyncSite() {
         `http://${connect}`,
         ...(args[0] === 'create' ? ['--tables-url', `http://${tables}`] : []),
       ),
+    /** Starts a standalone worker beside the site's own, until the test ends. Returns its URL. */
+    async startWorker(...settings: string[]) {
+      const [listen] = await findAddresses(1)
+      const file = join(folder, 'worker.properties')
+      const converters = ['key', 'value'].map((part) => `${part}.converter=JsonConverter`)
+      const storage = `offset.storage.file.filename=${join(folder, 'offsets')}`
+      writeFileSync(file, [`bootstrap.servers=${broker}`, storage, ...converters, ...settings].join('\n'))
+      const worker = spawn(process.execPath, [CLI, 'connect', 'start', file, '--listen', listen!], { stdio: 'ignore' })
+      onTestFinished(() => void worker.kill('SIGKILL'))
+      await eventually(async () => expect((await fetch(`http://${listen}/health`)).ok).toBe(true))
+      return `http://${listen}`
+    },
     /** Runs the command in a process of its own, and returns its output. */
     runApart: (nodeFlags: readonly string[], ...args: string[]) =>
       new Promise<string>((resolve) =>

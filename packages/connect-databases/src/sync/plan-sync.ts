@@ -51,6 +51,8 @@ export interface SyncPlan {
   readonly missingExtensions?: ReadonlyMap<string, readonly string[]>
   readonly source: Properties
   readonly sink: Properties
+  /** Returns the settings for a worker that gives new connectors these defaults. */
+  withWorkerDefaults(defaults: string | undefined): Record<'source' | 'sink', Properties>
 }
 
 /** The codes with which PostgreSQL and MySQL reject a connection to a database that is missing or closed to the user. */
@@ -75,9 +77,6 @@ export async function planSync({
   const { slot, topicPrefix } = namesOf(name)
   const isIceberg = 'catalog' in to
   const isPostgresPair = !isIceberg && [from, to].every(({ dialect }) => dialect.name === 'PostgreSQL')
-  const isFast = listSafeNames(parseDefaultsName(defaults)).includes('safe-v2')
-  const isCompact =
-    (overrides.source['copy.record.format']?.trim().toLowerCase() ?? (isFast && 'compact')) === 'compact'
   return withConnection(from, async (connection) => {
     const wanted = { address: from, slot, topicPrefix, kafka, hasIncludeList: Boolean(lists.include) }
     const own = await kind.settingsFor(connection, wanted)
@@ -87,7 +86,6 @@ export async function planSync({
       ...sourceSettings(name, isIceberg),
       ...(isPostgresPair && { 'copy.declared.types': 'true' }),
       ...(defaults && { defaults }),
-      ...(isCompact && compactSettings.source),
       ...listSettings(lists, selectTables(all, own), from),
       ...overrides.source,
     }
@@ -96,6 +94,18 @@ export async function planSync({
       ? { obstacles: [], tables: to.tables }
       : await inspectTarget(to, await kind.identify(connection))
     const occupied = replaces || target.tables.length === 0 ? [] : [describeOccupied(target.tables)]
+    const sink = {
+      ...(isIceberg ? icebergSinkSettings(name, from, to.catalog) : jdbcSinkSettings(name, to)),
+      ...(defaults && { defaults }),
+      ...overrides.sink,
+    }
+    const chooseForm = (workerDefaults: string | undefined) =>
+      isCompact(source, workerDefaults)
+        ? {
+            source: { ...source, ...compactSettings.source, ...overrides.source },
+            sink: { ...sink, ...compactSettings.sink, ...overrides.sink },
+          }
+        : { source, sink }
     return {
       tables,
       unused,
@@ -105,15 +115,18 @@ export async function planSync({
         source: [...(await kind.checkSource(connection, tables, wanted)), ...findCollisions(tables, from, isIceberg)],
         target: [...target.obstacles, ...occupied],
       },
-      source,
-      sink: {
-        ...(isIceberg ? icebergSinkSettings(name, from, to.catalog) : jdbcSinkSettings(name, to)),
-        ...(defaults && { defaults }),
-        ...(isCompact && compactSettings.sink),
-        ...overrides.sink,
-      },
+      ...chooseForm(undefined),
+      withWorkerDefaults: chooseForm,
     }
   })
+}
+
+function isCompact(
+  { defaults, 'copy.record.format': format }: Properties,
+  workerDefaults: string | undefined,
+): boolean {
+  if (format !== undefined) return format.trim().toLowerCase() === 'compact'
+  return listSafeNames(parseDefaultsName(defaults ?? workerDefaults)).includes('safe-v2')
 }
 
 async function inspectTarget(
