@@ -47,3 +47,8 @@ it.each([
 ])('reads the wait from %s', (_title, fields, expected) => {
   expect(findRetryAfterMs(failed(fields), nowMs)).toBe(expected)
 })
+
+it('judges an error whose cause cannot be read', () => {
+  const error = Object.defineProperty(new Error('odd'), 'cause', { get: () => JSON.parse('{') })
+  expect([isBadRecord(error), classifyFailure(error)]).toEqual([false, 'permanent'])
+})

@@ -67,7 +67,12 @@ export function listCauses(error: unknown): ErrorFields[] {
   for (let at = error; causes.length < CAUSES_MAX && typeof at === 'object' && at !== null; ) {
     const fields = at as ErrorFields
     causes.push(fields)
-    at = fields.cause ?? findWrappedError(fields)
+    try {
+      at = fields.cause ?? findWrappedError(fields)
+    } catch {
+      // A getter of the error has thrown. The caller must still deal with the error itself.
+      break
+    }
   }
   return causes
 }

@@ -10,7 +10,10 @@ import {
   type RecordOrigin,
 } from '../consumer/records/record-decoder.ts'
 import { describeFailure } from '../describe-failure.ts'
+import { createHealth } from '../health.ts'
 import type { OwnCodecs } from '../own-codecs.ts'
+import { DeadLetterLimitError } from '../user-code/failure-policy.ts'
+import type { HandlerWatch } from '../user-code/handler-watch.ts'
 import type { AcknowledgedRange, AcknowledgeType } from './acknowledgements.ts'
 import type { Delivery } from './delivery.ts'
 
@@ -31,6 +34,7 @@ export interface ReadOptions {
   readonly isCrcChecked: boolean
   readonly codecs: OwnCodecs | undefined
   readonly cluster: Pick<Cluster, 'clock' | 'random' | 'logger'>
+  readonly watch: HandlerWatch
 }
 
 /**
@@ -39,7 +43,7 @@ export interface ReadOptions {
  * The promise never rejects; the first error is stored in `delivery.failure`.
  */
 export async function readAcquired(delivery: Delivery, acquired: Acquired, options: ReadOptions): Promise<void> {
-  const { decoder, isCrcChecked, codecs } = options
+  const { decoder, isCrcChecked, codecs, watch } = options
   const { topic, partition } = delivery.partition
   const walk = new RangeWalk(delivery, acquired.ranges)
   const offset = walk.nextOffset
@@ -67,8 +71,11 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
         const deliveryCount = walk.moveTo(cursor.offset)
         if (deliveryCount === undefined) continue
         for (let failureCount = 1; ; failureCount += 1) {
+          const countBefore = delivery.records.length
           const adding = addRecord(delivery, cursor, deliveryCount, decoder, origin)
           const outage = isPromise(adding) ? await adding : adding
+          if (delivery.records.length > countBefore) watch.undecodableCount = 0
+          if (failureCount > 1) watch.obstacles.delete(delivery)
           if (outage === undefined) break
           delivery.stalled = walk.renewalFrom(cursor.offset)
           if (await outlastsLock(delivery, outage, failureCount, options)) return
@@ -89,16 +96,20 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
  * during a schema registry outage. Returns true if the lock was lost meanwhile, in which case the broker redelivers
  * them.
  */
-async function outlastsLock(delivery: Delivery, error: Error, failureCount: number, { cluster }: ReadOptions) {
+async function outlastsLock(delivery: Delivery, error: Error, failureCount: number, { cluster, watch }: ReadOptions) {
   const { clock, random, logger } = cluster
   const { topic, partition } = delivery.partition
   if (failureCount === 1) logger?.warn({ topic, partition, error }, 'a deserializer is unavailable; waiting for it')
+  const reason = error.cause instanceof DeadLetterLimitError ? 'dead-letter-limit' : 'outage'
+  watch.obstacles.set(delivery, createHealth(reason, `${topic}-${partition}: ${describeFailure(error.cause)}`))
   delivery.touchedMs = clock.monotonicMs()
   const delayMs = backoffAfter(failureCount, { ...OUTAGE_BACKOFF, random })
   await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve))
   const isLost = delivery.lossAt(clock.monotonicMs()) !== undefined
-  if (isLost) delivery.isDecoding = false
-  return isLost
+  if (!isLost) return false
+  delivery.isDecoding = false
+  watch.obstacles.delete(delivery)
+  return true
 }
 
 /**

@@ -147,6 +147,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     this.#outcomes = new ShareOutcomes({ groupId, logger: cluster.logger, onAcknowledged })
     this.#fetcher = new ShareFetcher({
       ...shared,
+      watch: this.#watch,
       retryPolicy: createRetryPolicy(options.retry, cluster.random),
       decoderOf: (topic) => subscription.decoderOf(topic),
       onData: () => waiter.wake(),
@@ -338,7 +339,6 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const start = delivery.handedCount
     delivery.handedCount += 1
     delivery.touchedMs = nowMs
-    this.#watch.undecodableCount = 0
     this.#recordCount += 1
     return { item: delivery.records[start]!, delivery, start, end: start + 1 }
   }
@@ -350,7 +350,6 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const end = Math.min(delivery.records.length, start + recordsMax)
     delivery.handedCount = end
     delivery.touchedMs = nowMs
-    this.#watch.undecodableCount = 0
     this.#recordCount += end - start
     return { item: new ShareBatch(delivery.records.slice(start, end), delivery, start), delivery, start, end }
   }

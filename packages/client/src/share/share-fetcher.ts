@@ -3,6 +3,7 @@ import type { Uuid } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { RecordDecoder } from '../consumer/records/record-decoder.ts'
 import { isRetriableError } from '../errors.ts'
+import type { HandlerWatch } from '../user-code/handler-watch.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
 import type { Delivery, SharePartition } from './delivery.ts'
 import { type Acquired, readAcquired } from './read-acquired.ts'
@@ -20,6 +21,7 @@ export interface ShareFetcherOptions {
   readonly cluster: Cluster
   readonly config: ShareConfig
   readonly memberId: string
+  readonly watch: HandlerWatch
   readonly retryPolicy: RetryPolicy
   readonly topics: () => readonly string[]
   readonly decoderOf: (topic: string) => RecordDecoder<unknown, unknown>
@@ -189,12 +191,18 @@ export class ShareFetcher {
   }
 
   async #decode(delivery: Delivery, acquired: Acquired): Promise<void> {
-    const { cluster, config, decoderOf, onData } = this.#options
+    const { cluster, config, decoderOf, onData, watch } = this.#options
     const decoder = decoderOf(delivery.partition.topic)
     this.fetchedBytes += acquired.bytes.length
     this.#turnsWithoutRecords = 0
     this.#decodingCount += 1
-    await readAcquired(delivery, acquired, { decoder, isCrcChecked: config.checkCrcs, codecs: cluster.codecs, cluster })
+    await readAcquired(delivery, acquired, {
+      decoder,
+      isCrcChecked: config.checkCrcs,
+      codecs: cluster.codecs,
+      cluster,
+      watch,
+    })
     this.#decodingCount -= 1
     this.#isWanted = false
     if (this.#isHandingOver) delivery.releaseRest()

@@ -88,6 +88,24 @@ it('writes an undecodable record to the dead letter topic, and goes on', () =>
     ])
   }))
 
+it('counts only consecutive undecodable records, and reports their limit', () =>
+  play(async (stage, client) => {
+    await configure(client)
+    const values = [...range(80).map((id) => (id % 2 === 0 ? '{' : '7')), ...range(30).map(() => '{')]
+    await client.produce(
+      'b',
+      values.map((value) => ({ value, partition: 0 })),
+    )
+    const worker = join(stage, 'safe-v2', { value: json() })
+    let count = 0
+    void worker.run({ eachRecord: () => count++, onFailure: { deadLetterTopic: 'a' } })
+    await stage.until(() => worker.health().reason === 'dead-letter-limit')
+    expect(await readAll(client, 'a')).toHaveLength(65)
+    worker.resume()
+    await stage.until(() => count === 40)
+    expect([(await readAll(client, 'a')).length, worker.health().state]).toEqual([70, 'working'])
+  }))
+
 it('hands its partitions and unstarted records over while it finishes a long job', () =>
   play(async (stage, client) => {
     await configure(client)
