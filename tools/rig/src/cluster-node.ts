@@ -3,7 +3,7 @@ import { delimiter, join } from 'node:path'
 import type { BrokerPlace, BrokerProgram } from './broker-program.ts'
 import { runProgram } from './child-program.ts'
 import { findJava, kafkaJars } from './java.ts'
-import { QUICK_START_FLAGS, START_SCRIPT_FLAGS, writeLogSettings } from './kafka-program.ts'
+import { kafkaArchiveFlags, QUICK_START_FLAGS, START_SCRIPT_FLAGS, writeLogSettings } from './kafka-program.ts'
 import { networkThreadFlags, ottla, ottlaFile } from './ottla-program.ts'
 
 export interface ClusterNodeOptions {
@@ -54,13 +54,14 @@ export async function kafkaNode(version: string, options: ClusterNodeOptions): P
   const { java } = await findJava()
   const folders = [await kafkaJars(version), ...(options.extraJars === undefined ? [] : [options.extraJars])]
   const classPath = folders.map((folder) => join(folder, '*')).join(delimiter)
+  const quickStart = [...QUICK_START_FLAGS, ...(options.isForBenchmark ? [] : await kafkaArchiveFlags(version))]
   return {
     name: `kafka ${version} ${options.role} ${options.id}`,
     settings: {},
     portCount: listenersOf(options).length,
     async prepare(place) {
       writeLogSettings(place)
-      const storageTool = [...QUICK_START_FLAGS, '-cp', classPath, 'kafka.tools.StorageTool']
+      const storageTool = [...quickStart, '-cp', classPath, 'kafka.tools.StorageTool']
       // Format one node at a time, because each JVM uses all available CPU.
       const storage: StorageProgram = (args) => runProgram(java, [...storageTool, ...args], { timeoutMs: 180_000 })
       formatting = formatting.catch(() => {}).then(() => prepareNode(place, options, storage))
@@ -69,7 +70,7 @@ export async function kafkaNode(version: string, options: ClusterNodeOptions): P
     command: (place) => ({
       file: java,
       args: [
-        ...(options.isForBenchmark ? START_SCRIPT_FLAGS : ['-Xmx256M', '-Xms64M', ...QUICK_START_FLAGS]),
+        ...(options.isForBenchmark ? START_SCRIPT_FLAGS : ['-Xmx256M', '-Xms64M', ...quickStart]),
         `-Dlog4j.configuration=file:${join(place.folder, 'log4j.properties')}`,
         `-Dlog4j2.configurationFile=${join(place.folder, 'log4j2.properties')}`,
         ...['-cp', classPath, 'kafka.Kafka', propertiesFile(place)],

@@ -2,6 +2,7 @@ import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { BrokerPlace, BrokerProgram } from './broker-program.ts'
 import { lastLines, runProgram } from './child-program.ts'
+import { findClassArchive } from './class-archive.ts'
 import { findJava, kafkaJars } from './java.ts'
 
 /** The heap and GC flags of Kafka's start script. */
@@ -19,9 +20,26 @@ export const QUICK_START_FLAGS = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 /** Describes a single Apache Kafka node in combined mode (broker and controller). */
 export async function apacheKafka(version: string, { isForBenchmark = false } = {}): Promise<BrokerProgram> {
   const { java } = await findJava()
-  const classPath = join(await kafkaJars(version), '*')
+  const archive = isForBenchmark ? [] : await kafkaArchiveFlags(version)
+  const flags = isForBenchmark ? START_SCRIPT_FLAGS : ['-Xmx1G', ...QUICK_START_FLAGS, ...archive]
+  return describeKafka(version, { java, jars: await kafkaJars(version), flags, toolFlags: archive })
+}
+
+/** Returns the flags with which a JVM whose class path begins with `kafkaJars` starts faster. Benchmarks run without them. */
+export async function kafkaArchiveFlags(version: string): Promise<string[]> {
+  const [{ java }, jars] = [await findJava(), await kafkaJars(version)]
+  return findClassArchive(java, jars, (flags) =>
+    describeKafka(version, { java, jars, flags: ['-Xmx1G', ...QUICK_START_FLAGS, ...flags], toolFlags: [] }),
+  )
+}
+
+function describeKafka(
+  version: string,
+  { java, jars, flags, toolFlags }: { java: string; jars: string; flags: string[]; toolFlags: string[] },
+): BrokerProgram {
+  const classPath = join(jars, '*')
   const run = (mainClass: string, ...args: string[]) =>
-    runProgram(java, [...QUICK_START_FLAGS, '-cp', classPath, mainClass, ...args])
+    runProgram(java, [...QUICK_START_FLAGS, ...toolFlags, '-cp', classPath, mainClass, ...args])
   return {
     name: `kafka ${version}`,
     // The single-node settings from Kafka's default server.properties.
@@ -46,7 +64,7 @@ export async function apacheKafka(version: string, { isForBenchmark = false } = 
     command: (place) => ({
       file: java,
       args: [
-        ...(isForBenchmark ? START_SCRIPT_FLAGS : ['-Xmx1G', ...QUICK_START_FLAGS]),
+        ...flags,
         `-Dlog4j.configuration=file:${join(place.folder, 'log4j.properties')}`,
         `-Dlog4j2.configurationFile=${join(place.folder, 'log4j2.properties')}`,
         ...['-cp', classPath, 'kafka.Kafka', propertiesFile(place)],
