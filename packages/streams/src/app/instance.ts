@@ -1,4 +1,5 @@
 import type { Client } from '@ottla/client'
+import type { HandlerWatch } from '@ottla/client/internal/user-code'
 import type { Logger } from '@ottla/platform'
 import type { TaskId } from '../assignment/task-id.ts'
 import type { StateDirectory } from '../disk/state-directory.ts'
@@ -29,5 +30,9 @@ export interface Instance {
   readonly openTasks: Set<TaskId>
   /** False until the application has first caught up, and undefined without `tracks.catch.up`. */
   hasCaughtUp: boolean | undefined
+  /** Follows the calls and dead letters of all threads. */
+  readonly watch: HandlerWatch
+  /** Returns how long a thread that stops waits for its running calls. */
+  closeTimeoutMs(): number
   isPaused(): boolean
 }

@@ -1,3 +1,4 @@
+import type { Health } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { rejectMisspelt } from '../option-names.ts'
 import { requireStore } from '../query/local-store.ts'
@@ -10,9 +11,12 @@ import { type ResetOptions, type ResetResult, resetApplication } from './applica
 import { connectApplication } from './connection.ts'
 import { Lifecycle } from './lifecycle.ts'
 import type { StreamsListeners, StreamsState } from './listeners.ts'
+import { checkHealth } from './monitoring/health.ts'
 import { readMetrics, type StreamsMetric } from './monitoring/metrics.ts'
+import { formatWork, toPrometheus } from './monitoring/prometheus.ts'
 import { type ApplicationReport, reportOf, type ThreadReport, threadReport } from './monitoring/report.ts'
 import { type StoreLag, storeLags } from './monitoring/store-lags.ts'
+import { type RunOptions, toServerOptions, toStreamsOptions } from './run-options.ts'
 import { openStateDirectory, RunningInstance } from './running-instance.ts'
 import { type AppSettings, type StreamsOptions, toAppSettings } from './settings.ts'
 
@@ -26,7 +30,11 @@ export interface CloseOptions {
    * false.
    */
   readonly leaveGroup?: boolean
+  /** How long the running calls of `call` steps may take to finish before they are aborted. Default: 30 seconds. */
+  readonly timeoutMs?: number
 }
+
+const CLOSE_TIMEOUT_MS = 30_000
 
 /**
  * Runs a topology against a cluster. All instances with the same `applicationId` share its tasks.
@@ -44,12 +52,15 @@ export interface CloseOptions {
 export class KafkaStreams extends Queryable {
   readonly #topology: Topology
   readonly #options: KafkaStreamsOptions
-  readonly #settings: AppSettings
+  #settings: AppSettings
   readonly #view: InstanceView
   readonly #lifecycle: Lifecycle
   #opening: Promise<RunningInstance> | undefined
   #running: RunningInstance | undefined
   #isPaused = false
+  #closeTimeoutMs = CLOSE_TIMEOUT_MS
+  /** The reason why the start has last had to wait for the brokers. */
+  #startError: unknown
 
   constructor(topology: Topology, options: KafkaStreamsOptions) {
     super()
@@ -106,13 +117,65 @@ export class KafkaStreams extends Queryable {
         settings: this.#settings,
         isPaused: () => this.#isPaused,
         isClosing: () => this.#lifecycle.isClosing,
-        onWaiting: (error) => this.#running?.instance.logger.warn({ error }, 'waiting for the brokers'),
+        closeTimeoutMs: () => this.#closeTimeoutMs,
+        onWaiting: (error) => {
+          this.#startError = error
+          this.#running?.instance.logger.warn({ error }, 'waiting for the brokers')
+        },
         onChange: () => this.#update(),
         onFailed: (error) => this.#lifecycle.fail(error),
       })
       this.#running = await this.#opening
+      this.#startError = undefined
       if (!this.#lifecycle.isClosing) await this.#running.start()
     })
+  }
+
+  /**
+   * Starts the instance, and resolves when it has been closed, by `close` or by a signal. Rejects if it fails. The HTTP
+   * server starts first, so that its probes respond while the instance waits for the brokers.
+   *
+   * @example
+   * ```ts
+   * import { KafkaStreams, type Topology } from '@ottla/streams'
+   *
+   * declare const topology: Topology
+   * const app = new KafkaStreams(topology, { applicationId: 'pay', bootstrapServers: 'localhost:9092', defaults: 'safe-v2' })
+   * await app.run({ onFailure: { deadLetterTopic: 'pay-dead' }, http: { port: 8080, stores: ['totals'] } })
+   * ```
+   */
+  async run(options: RunOptions = {}): Promise<void> {
+    if (this.state !== 'created') throw new StreamsError('config', `an application that is ${this.state} cannot start`)
+    const { onFailure, http, closeOn = ['SIGINT', 'SIGTERM'] } = options
+    this.#settings = toAppSettings({ ...this.#options, ...toStreamsOptions(options, this.#settings) }, onFailure)
+    const server =
+      http && (await (await import('../rest/query-server.ts')).QueryServer.start(this, toServerOptions(http)))
+    const close = () => void this.close()
+    for (const signal of closeOn) process.once(signal, close)
+    try {
+      if (!this.#lifecycle.isClosing) await this.start()
+      this.#running?.watchBrokers()
+      await this.waitUntil('stopped')
+    } finally {
+      for (const signal of closeOn) process.off(signal, close)
+      await server?.close()
+    }
+  }
+
+  /**
+   * Says whether the instance works, waits or has stopped, and why. An idle instance learns of an outage of the brokers
+   * from a check every five seconds, which `run` or the first call of this method starts.
+   */
+  health(): Health {
+    this.#running?.watchBrokers()
+    return checkHealth(this.#lifecycle, this.#running, this.#startError)
+  }
+
+  /** Returns `metrics()`, the status and the metrics of calls in the text format of Prometheus. */
+  prometheusMetrics(): string {
+    return (
+      toPrometheus(this.metrics()) + formatWork(this.#settings.applicationId, this.health(), this.#running?.instance)
+    )
   }
 
   /**
@@ -246,8 +309,10 @@ export class KafkaStreams extends Queryable {
    * `failure`.
    */
   close(options: CloseOptions = {}): Promise<void> {
-    rejectMisspelt('close', options, ['leaveGroup'])
-    const { leaveGroup = false } = options
+    rejectMisspelt('close', options, ['leaveGroup', 'timeoutMs'])
+    const { leaveGroup = false, timeoutMs = CLOSE_TIMEOUT_MS } = options
+    if (!(timeoutMs >= 0)) throw new StreamsError('config', `close: timeoutMs must be at least 0, not ${timeoutMs}`)
+    if (!this.#lifecycle.isClosing) this.#closeTimeoutMs = timeoutMs
     return this.#lifecycle.close({ leaveGroup })
   }
 
@@ -261,11 +326,14 @@ export class KafkaStreams extends Queryable {
 
   #makeView(): InstanceView {
     const stateOf = () => this.#lifecycle.state
+    const hostOf = () => this.#settings.host
     const isCatchingUp = () => this.isCatchingUp
     return {
       applicationId: this.#settings.applicationId,
       topology: this.#topology,
-      host: this.#settings.host,
+      get host() {
+        return hostOf()
+      },
       get state() {
         return stateOf()
       },

@@ -13,8 +13,8 @@ import {
   TimeWindows,
   type Topology,
 } from '../index.ts'
-import { toPrometheus } from '../rest/prometheus.ts'
 import { concatenation, group, Scene, text } from '../testing/scene.ts'
+import { toPrometheus } from './monitoring/prometheus.ts'
 
 type Options = Partial<KafkaStreamsOptions>
 

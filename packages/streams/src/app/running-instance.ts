@@ -1,3 +1,4 @@
+import { HandlerWatch } from '@ottla/client/internal/user-code'
 import { maxOf, type Timer } from '@ottla/platform'
 import { formatProcessId } from '../assignment/subscription-info.ts'
 import { StateDirectory, type StateDirectoryOptions } from '../disk/state-directory.ts'
@@ -21,6 +22,7 @@ export interface RunningInstanceParts extends PoolEvents, StartWait {
   readonly options: StreamsOptions & StreamsListeners
   readonly settings: AppSettings
   isPaused(): boolean
+  closeTimeoutMs(): number
 }
 
 type StoreInput = ReturnType<InstanceView['inputOf']>
@@ -28,6 +30,7 @@ type StoreInput = ReturnType<InstanceView['inputOf']>
 const CLEANUP_INTERVAL_MS_MIN = 1000
 /** The delay before global stores are rebuilt, so that a disk that corrupts every file does not cause a busy loop. */
 const REBUILD_PAUSE_MS = 500
+const BROKER_CHECK_INTERVAL_MS = 5000
 
 /** The resources of an instance between start and stop. */
 export class RunningInstance {
@@ -35,6 +38,8 @@ export class RunningInstance {
   readonly pool: ThreadPool
   /** True once the topics exist, the global stores are restored and the threads have started. */
   isStarted = false
+  /** Since when no broker has responded to `watchBrokers`, on the wall clock. */
+  brokersAwaySinceMs: number | undefined
   readonly #parts: RunningInstanceParts
   /** The last known partition count of each topic, used while the client has no metadata for it. */
   readonly #partitionCounts = new Map<string, number>()
@@ -45,10 +50,11 @@ export class RunningInstance {
   /** The number of threads to start once the global stores are restored. */
   #threadCount = 0
   #cleanup: Timer | undefined
+  #brokerCheck: Timer | undefined
   readonly #stopping = new AbortController()
 
   static async open(parts: RunningInstanceParts): Promise<RunningInstance> {
-    const { topology, options, settings, isPaused } = parts
+    const { topology, options, settings, isPaused, closeTimeoutMs } = parts
     const client = options.client ?? (await connectApplication(options, settings, parts))
     try {
       const { clock, random } = client.cluster
@@ -65,6 +71,8 @@ export class RunningInstance {
         settings,
         directory,
         isPaused,
+        closeTimeoutMs,
+        watch: new HandlerWatch(client.cluster, settings.applicationId),
         clientId: settings.clientId ?? `${settings.applicationId}-${processId}`,
         planner: new TopicPlanner(topology, settings),
         listeners: options,
@@ -120,6 +128,7 @@ export class RunningInstance {
     const { directory, client } = this.instance
     this.#stopping.abort()
     this.#cleanup?.cancel()
+    this.#brokerCheck?.cancel()
     try {
       await this.pool.stopAll(options)
       this.#globals?.stop()
@@ -128,6 +137,17 @@ export class RunningInstance {
     } finally {
       await Promise.all([directory?.close(), this.#parts.options.client === undefined ? client.close() : undefined])
     }
+  }
+
+  /** Starts to check the brokers regularly, because an idle thread does not notice that they are away. */
+  watchBrokers(): void {
+    const { client } = this.instance
+    const check = async () => {
+      const isReady = await client.isReady({ timeoutMs: BROKER_CHECK_INTERVAL_MS })
+      this.brokersAwaySinceMs = isReady ? undefined : (this.brokersAwaySinceMs ?? client.clock.now())
+      if (!this.#isStopping) this.#brokerCheck = client.clock.setTimer(BROKER_CHECK_INTERVAL_MS, () => void check())
+    }
+    if (!this.#isStopping) this.#brokerCheck ??= client.clock.setTimer(0, () => void check())
   }
 
   localStores(name: string, onlyPartition?: number): LocalStore[] {

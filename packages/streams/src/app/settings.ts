@@ -4,8 +4,10 @@ import {
   type ClientOptions,
   type ConsumerOptions,
   consumerSettings,
+  type FailurePolicy,
   type ProducerOptions,
 } from '@ottla/client'
+import { type CompletePolicy, completePolicy } from '@ottla/client/internal/user-code'
 import {
   type ConfigOf,
   isWithoutEffect,
@@ -46,7 +48,7 @@ export type KeyPlacement = (
 
 /** The options of a Streams application. Kafka's settings are accepted in camelCase or under their own names. */
 export interface StreamsOptions
-  extends Partial<Omit<TaskSettings, keyof ConfigOf<typeof settingTable>>>,
+  extends Partial<Omit<TaskSettings, keyof ConfigOf<typeof settingTable> | 'isTransient'>>,
     OptionsOf<typeof settingTable> {
   /** The id of the application: its group id, and the prefix of its internal topics. */
   readonly applicationId: string
@@ -80,6 +82,8 @@ export interface AppSettings extends ConfigOf<typeof settingTable>, Pick<Streams
   readonly isExactlyOnce: boolean
   /** True if the progress of other tasks or the wall clock limits the stream time of tasks. */
   readonly hasWatermarks: boolean
+  /** The rules for the failures of calls. */
+  readonly callPolicy: CompletePolicy
   readonly quietMs: number | undefined
   readonly commitIntervalMs: number
   readonly host: HostInfo | undefined
@@ -122,9 +126,9 @@ const FETCH_MAX_WAIT_MS = 100
 const TRANSACTION_TIMEOUT_MS = 10_000
 
 /** Parses the options. Throws a `StreamsError` that names the invalid settings. */
-export function toAppSettings(options: StreamsOptions): AppSettings {
+export function toAppSettings(options: StreamsOptions, policy: FailurePolicy = {}): AppSettings {
   try {
-    const settings = parse(options)
+    const settings = parse(options, policy)
     validate(settings)
     return settings
   } catch (error) {
@@ -134,19 +138,25 @@ export function toAppSettings(options: StreamsOptions): AppSettings {
   }
 }
 
-function parse(options: StreamsOptions): AppSettings {
+function parse(options: StreamsOptions, policy: FailurePolicy): AppSettings {
   const defaults = defaultValues(streamsDefaults, parseDefaultsName(options.defaults))
   const table = withDefaults(settingTable, defaults)
   const config = parseSettings(table, options, { owner: 'streams', others: otherOptionNames })
   const isExactlyOnce = config.processingGuarantee === 'exactly_once_v2'
   const commitIntervalMs = config.commitIntervalMs ?? (isExactlyOnce ? 100 : 30_000)
   const { closeWindowsWhenQuietFor: quietFor } = options
+  const limit = policy.consecutiveDeadLettersMax ?? config.consecutiveDeadLettersMax
   const given = Object.entries(options).filter(([name, value]) => taskOptionNames.includes(name) && value !== undefined)
   const { 'transaction.timeout.ms': timeoutMs, ...producer } = options.producer ?? {}
   return {
     ...config,
     isExactlyOnce,
     hasWatermarks: config.taskTimeAlignment || config.maxTimestampAheadMs !== undefined,
+    // No released program has calls, so they follow the whole contract with any defaults.
+    callPolicy: completePolicy(
+      { ...(limit && { consecutiveDeadLettersMax: limit }), ...policy },
+      { defaults: 'safe-v2', hasBatches: false },
+    )!,
     quietMs: quietFor === undefined ? undefined : toMs(quietFor, 'closeWindowsWhenQuietFor'),
     commitIntervalMs,
     applicationId: options.applicationId,
@@ -159,8 +169,9 @@ function parse(options: StreamsOptions): AppSettings {
       lateRecordTopic: config.lateRecordsTopicName,
       maxTimestampAheadMs: config.maxTimestampAheadMs,
       failedRecordEffects: config.failedRecordEffects,
-      waitsForOutages: config.waitsForOutages,
-      consecutiveDeadLettersMax: config.consecutiveDeadLettersMax,
+      waitsForOutages: policy.waitsForOutages ?? (config.waitsForOutages || policy.isTransient !== undefined),
+      isTransient: policy.isTransient,
+      consecutiveDeadLettersMax: limit,
       strictJson: config.strictJson,
       ...Object.fromEntries(given),
     },

@@ -24,6 +24,8 @@ export interface RepartitionTraits {
 export interface NodeTraits {
   readonly changesKey?: boolean
   readonly changesValue?: boolean
+  /** True if the node sees only its current record, so that it can run ahead of the stores for a call. */
+  readonly isStateless?: boolean
   /**
    * True for a stream-stream join. The node's parents write the join's two window stores. The self-join optimization
    * removes the right store.

@@ -14,7 +14,7 @@ export interface ServedStore {
 export interface QueryServerOptions {
   /** The stores to serve, by name. All others stay private. */
   readonly stores: readonly string[] | Readonly<Record<string, ServedStore>>
-  /** Also serves `/report` for a console and `/metrics` for Prometheus. Both describe this instance only. */
+  /** Also serves `/report` for a console, `/metrics` for Prometheus, and the probes `/health`, `/live` and `/ready`. They describe this instance only. */
   readonly monitoring?: boolean | undefined
   /** The address to listen on. The default is the instance's `applicationServer`. */
   readonly listener?: Endpoint | undefined

@@ -1,11 +1,11 @@
 import type { IncomingMessage } from 'node:http'
 import { pipeline } from 'node:stream'
 import { inspect } from 'node:util'
+import type { Health } from '@ottla/client'
 import { type FastifyInstance, HttpError, HttpServer, isKnownHost, WebGuard } from '@ottla/http-server'
 import { type Call, HttpResponse, mountApi, openEventStream, type Route } from '@ottla/http-server/api'
 import { type Endpoint, isLoopback, type Logger } from '@ottla/platform'
 import { NodeClock, printLine } from '@ottla/platform/node'
-import type { KafkaStreams } from '../app/kafka-streams.ts'
 import { StreamsError } from '../errors.ts'
 import { rejectMisspelt } from '../option-names.ts'
 import { QueryError } from '../query/query-error.ts'
@@ -15,7 +15,6 @@ import type { InstanceView } from '../runtime/instance-view.ts'
 import { ChangeStream, type ChangeStreamParts } from './change-stream.ts'
 import type { QueryServerOptions, ServedStore } from './options.ts'
 import { pageToJson } from './page.ts'
-import { toPrometheus } from './prometheus.ts'
 import { Router } from './router.ts'
 import { type PublishedStore, parseRequest } from './store-request.ts'
 
@@ -40,7 +39,14 @@ const errorLogger: Pick<Logger, 'error'> = {
   error: (fields, message) => printLine('error', `${message}: ${inspect(fields)}`),
 }
 
-type Monitored = Pick<KafkaStreams, 'report' | 'metrics'>
+/** The part of `KafkaStreams` that the monitoring routes need. */
+interface Monitored {
+  readonly state: InstanceView['state']
+  readonly isCatchingUp: boolean
+  report(): unknown
+  health(): Health
+  prometheusMetrics(): string
+}
 
 /**
  * Serves state stores over HTTP. Any instance can answer for the whole application, by forwarding requests to the
@@ -195,14 +201,26 @@ function isProxied({ headers, socket }: IncomingMessage): boolean {
 }
 
 function requireMonitored(app: Queryable): Monitored {
-  if ('report' in app && 'metrics' in app) return app as Monitored
+  if ('report' in app && 'health' in app) return app as unknown as Monitored
   throw new StreamsError('config', 'monitoring: only a KafkaStreams has a report and metrics')
 }
 
 function monitoringRoutes(app: Monitored): Route[] {
+  const probe = (problem: string | undefined, text: string) =>
+    new HttpResponse(problem === undefined ? 200 : 503, `${problem ?? text}\n`, 'text/plain')
+  const findUnreadiness = () => {
+    if (app.state !== 'running') return `not ready: ${app.health().message}`
+    return app.isCatchingUp ? 'not ready: the application has not caught up yet' : undefined
+  }
   return [
+    get('/health', () => {
+      const health = app.health()
+      return new HttpResponse(health.state === 'working' ? 200 : 503, `${JSON.stringify(health)}\n`, 'application/json')
+    }),
+    get('/live', () => probe(app.health().needsRestart ? 'stuck' : undefined, 'live')),
+    get('/ready', () => probe(findUnreadiness(), 'ready')),
     get('/report', () => app.report()),
-    get('/metrics', () => new HttpResponse(200, toPrometheus(app.metrics()), 'text/plain; version=0.0.4')),
+    get('/metrics', () => new HttpResponse(200, app.prometheusMetrics(), 'text/plain; version=0.0.4')),
   ]
 }
 

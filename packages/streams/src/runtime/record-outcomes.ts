@@ -1,8 +1,10 @@
-import { AssertionError, isTransientFailure, messageOf, noteSituation } from '@ottla/platform'
+import { judgeFailure } from '@ottla/client/internal/user-code'
+import { AssertionError, messageOf, noteSituation } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
+import type { AheadRecord } from './calls/ahead-record.ts'
 import { deadLetterOf, markUnreplayable, unreplayable, withSteps } from './dead-letters.ts'
 import { decideFailure, type FailingTask, type Failure } from './failures.ts'
-import { Rollback, type Skip, type TaskWait } from './setbacks.ts'
+import { DeadLetterLimit, Rollback, type Skip, type TaskWait } from './setbacks.ts'
 import type { FailureHandler, UntimelyRecord } from './settings.ts'
 import type { RecordToProcess, RecordToWrite } from './task-host.ts'
 
@@ -35,6 +37,8 @@ export class RecordOutcomes {
   isStalled = false
   /** The last record that a deserializer has failed on, and whose dead letter promises that it has had no effect. */
   lastUnread: RecordToProcess | undefined
+  /** The record that is being read ahead for its calls. What goes wrong with it is handled in its turn. */
+  ahead: AheadRecord | undefined
   readonly #task: Owner
   #record: RecordToProcess | undefined
   #verdict: Verdict | undefined
@@ -104,13 +108,18 @@ export class RecordOutcomes {
     const { source, error } = failure
     // A bug is not the fault of the record, and may have left the stores wrong.
     if (error instanceof AssertionError) throw error
+    const isOutage = isAsynchronous && this.canWait && this.#classify(error).kind === 'outage'
+    if (this.ahead !== undefined) {
+      if (isOutage) this.ahead.outage = { error }
+      else this.ahead.failures.push(() => this.fail(handler, failure))
+      return
+    }
     const isCurrent = source !== undefined && source === this.#record
     if (isCurrent && this.#verdict !== undefined) return
-    const isOutage = isAsynchronous && this.canWait && isTransientFailure(error)
     const verdict: Verdict = isOutage ? { kind: 'wait', error } : this.#judge(handler, failure, isAsynchronous)
     if (verdict.kind === 'skip' && !this.#isolates(verdict.skip)) this.skip(verdict.skip)
     else if (isCurrent) this.#verdict = verdict
-    else if (verdict.kind === 'wait') this.#wait(verdict.error, true)
+    else if (verdict.kind === 'wait') this.beginWait(verdict.error, true)
     else if (source === undefined) this.skip(verdict.skip, unreplayable.withoutInput)
     else if (source.isDelayed) this.skip(verdict.skip, unreplayable.delayed)
     // The brokers have rejected a result, and it is no longer known what else its record has done.
@@ -120,6 +129,11 @@ export class RecordOutcomes {
   /** Handles a record that could not be read, and so has reached no step. */
   failUnread(handler: FailureHandler, failure: Failure): void {
     if (failure.error instanceof AssertionError) throw failure.error
+    if (this.ahead !== undefined) {
+      if (this.#task.settings.failedRecordEffects === 'discard') this.lastUnread = failure.source
+      this.ahead.failures.push(() => this.failUnread(handler, failure))
+      return
+    }
     const skip = decideFailure(this.#task, handler, failure)
     if (this.#isolates(skip)) this.lastUnread = failure.source
     this.skip(skip)
@@ -129,6 +143,7 @@ export class RecordOutcomes {
   skip({ letters, warning, error }: Skip, reason?: string): void {
     const task = this.#task
     for (const letter of letters) task.host.send(reason === undefined ? letter : markUnreplayable(letter, reason))
+    if (letters.length > 0) task.host.reportDeadLetter?.(error)
     task.droppedCount++
     task.host.warn(warning, error)
   }
@@ -138,6 +153,10 @@ export class RecordOutcomes {
    * of one `subject` wait for `writeLate`, so that each lists all steps that have skipped it.
    */
   divert(record: UntimelyRecord, source: RecordToProcess | undefined, subject: object | undefined): void {
+    if (this.ahead !== undefined) {
+      this.ahead.failures.push(() => this.divert(record, source, subject))
+      return
+    }
     const { lateRecordTopic, untimelyRecordHandler } = this.#task.settings
     const replacement = untimelyRecordHandler?.(record)
     if (lateRecordTopic === undefined || source === undefined) return
@@ -173,6 +192,21 @@ export class RecordOutcomes {
     this.#late.delete(owner)
   }
 
+  /** Makes the task back off because of an outage. Throws a `Rollback` if the failed work has had an effect. */
+  beginWait(error: unknown, hasEffects: boolean): void {
+    const { id, host } = this.#task
+    const now = { wallMs: host.now(), monotonicMs: host.monotonicMs!() }
+    const backoffMs = host.setbacks!.wait(id, error, now, this.#classify(error).retryAfterMs)
+    host.warn(`the task ${id} waits for a service, and retries in ${Math.round(backoffMs)} ms`, error)
+    if (hasEffects) throw new Rollback(messageOf(error), { cause: error })
+    this.isStalled = true
+  }
+
+  #classify(error: unknown) {
+    const { host, settings } = this.#task
+    return judgeFailure(error, { waitsForOutages: true, isTransient: settings.isTransient }, host.now())
+  }
+
   #isolates({ letters }: Skip): boolean {
     return this.#task.settings.failedRecordEffects === 'discard' && letters.length > 0
   }
@@ -190,13 +224,13 @@ export class RecordOutcomes {
       return { kind: 'skip', skip }
     }
     const text = `${limit} consecutive records became dead letters (consecutive.dead.letters.max), so ${failure.step} retries the next one. Fix the cause, or restart to allow as many again: ${messageOf(failure.error)}`
-    return { kind: 'wait', error: new StreamsError('processing', text, { cause: failure.error }) }
+    return { kind: 'wait', error: new DeadLetterLimit(text, { cause: failure.error }) }
   }
 
   #carryOut(record: RecordToProcess, verdict: Verdict): void {
     this.#verdict = undefined
     this.#late.delete(record)
-    if (verdict.kind === 'wait') this.#wait(verdict.error, this.hasEffects)
+    if (verdict.kind === 'wait') this.beginWait(verdict.error, this.hasEffects)
     else if (this.hasEffects) this.#skipAfterEffects(record, verdict.skip)
     else this.skip(verdict.skip)
   }
@@ -210,13 +244,5 @@ export class RecordOutcomes {
     noteSituation('dead-letter-rolls-back')
     setbacks.skipNextTime(record, skip)
     throw new Rollback(skip.warning, { cause: skip.error })
-  }
-
-  #wait(error: unknown, hasEffects: boolean): void {
-    const { id, host } = this.#task
-    const backoffMs = host.setbacks!.wait(id, error, { wallMs: host.now(), monotonicMs: host.monotonicMs!() })
-    host.warn(`the task ${id} waits for a service, and retries in ${Math.round(backoffMs)} ms`, error)
-    if (hasEffects) throw new Rollback(messageOf(error), { cause: error })
-    this.isStalled = true
   }
 }

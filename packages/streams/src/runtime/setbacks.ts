@@ -7,6 +7,9 @@ export class Rollback extends Error {
   override readonly name = 'Rollback'
 }
 
+/** The reason why a task retries a record instead of making it one more dead letter. */
+export class DeadLetterLimit extends Error {}
+
 /** The decision to skip a record. */
 export interface Skip {
   readonly letters: readonly RecordToWrite[]
@@ -17,6 +20,7 @@ export interface Skip {
 /** The wait of a task whose asynchronous function has failed because of an outage. */
 export interface TaskWait {
   readonly reason: string
+  readonly error: unknown
   readonly sinceMs: number
   readonly failureCount: number
   /** On the monotonic clock. It is undefined once the task has tried again. */
@@ -47,11 +51,22 @@ export class Setbacks {
   }
 
   /** Starts or extends the wait of a task, and returns its length. */
-  wait(taskId: string, error: unknown, now: { readonly wallMs: number; readonly monotonicMs: number }): number {
+  wait(
+    taskId: string,
+    error: unknown,
+    now: { readonly wallMs: number; readonly monotonicMs: number },
+    retryAfterMs: number,
+  ): number {
     const { sinceMs = now.wallMs, failureCount: before = 0 } = this.waits.get(taskId) ?? {}
     const failureCount = before + 1
-    const backoffMs = backoffAfter(failureCount, OUTAGE_BACKOFF)
-    this.waits.set(taskId, { reason: messageOf(error), sinceMs, failureCount, retryAtMs: now.monotonicMs + backoffMs })
+    const backoffMs = Math.max(backoffAfter(failureCount, OUTAGE_BACKOFF), retryAfterMs)
+    this.waits.set(taskId, {
+      reason: messageOf(error),
+      error,
+      sinceMs,
+      failureCount,
+      retryAtMs: now.monotonicMs + backoffMs,
+    })
     return backoffMs
   }
 

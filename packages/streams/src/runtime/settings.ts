@@ -78,6 +78,8 @@ export interface TaskSettings {
   readonly strictJson?: boolean | undefined
   /** Whether a task waits if an asynchronous function fails because of an outage. */
   readonly waitsForOutages?: boolean | undefined
+  /** Recognizes further errors of asynchronous functions as outages. */
+  readonly isTransient?: ((error: unknown) => boolean) | undefined
   /** The most dead letters that the asynchronous functions of a task may cause without a success in between. */
   readonly consecutiveDeadLettersMax?: number | undefined
   /** Input records with a timestamp further ahead of the wall clock are skipped. By default there is no limit. */

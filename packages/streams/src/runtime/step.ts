@@ -1,5 +1,6 @@
 import { StreamsError } from '../errors.ts'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
+import { CallOperator, type CallSpec } from '../operators/call.ts'
 import { type InlineEffect, InlineOperator } from '../operators/inline-operator.ts'
 import {
   Operator,
@@ -48,6 +49,11 @@ export class Step implements OperatorContext<unknown, unknown> {
   /** What the step does, if it is an inline operator. */
   get effect(): InlineEffect | undefined {
     return this.#inline?.effect
+  }
+
+  /** Set if the step is a call. */
+  get callSpec(): CallSpec | undefined {
+    return this.processor instanceof CallOperator ? this.processor.spec : undefined
   }
 
   init(): void {

@@ -1,7 +1,9 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
+import type { CallSpec } from '../operators/call.ts'
 import type { StoreHost } from '../state/store-builder.ts'
 import type { RecordToProcess, RecordToWrite } from './bare-records.ts'
+import type { CallQueue } from './calls/call-queue.ts'
 import type { Setbacks } from './setbacks.ts'
 import type { DroppedRecord } from './settings.ts'
 
@@ -60,6 +62,12 @@ export interface TaskHost extends StoreHost {
   partitionCount(topic: string): MaybePromise<number>
   /** The outages of serdes that the task waits for, by the part that waits. */
   readonly outages?: Map<unknown, { readonly reason: string; readonly sinceMs: number }>
+  /** Makes the thread look at its tasks again, as after a call has ended. */
+  wake?(): void
+  /** Returns the thread's queue for the calls of a step. Without it, as in a test driver, a call has one attempt. */
+  callQueueOf?(step: string, spec: CallSpec): CallQueue
+  /** Counts a record whose dead letter was written. */
+  reportDeadLetter?(error: unknown): void
   /** What the task's thread remembers of failures. */
   readonly setbacks?: Setbacks
   /** True if a `Rollback` takes back all uncommitted results and writes to stores, and nothing else. */

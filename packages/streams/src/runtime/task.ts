@@ -2,6 +2,7 @@ import { TransientError } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
+import { CallOperator } from '../operators/call.ts'
 import { InlineOperator } from '../operators/inline-operator.ts'
 import { DROPPED_PREFIX, Operator } from '../operators/operator.ts'
 import { ProcessingFailure } from '../operators/processing-failure.ts'
@@ -12,6 +13,8 @@ import type { ChangelogRecord, RecordContext, StateStore, StoreContext } from '.
 import { SerdeTimerStore } from '../state/timer-store.ts'
 import { matchesWhole, type Topology } from '../topology/topology.ts'
 import type { SourceNode, TopologyNode } from '../topology/topology-node.ts'
+import { AheadRecord } from './calls/ahead-record.ts'
+import { ReadAhead } from './calls/read-ahead.ts'
 import { unreplayable } from './dead-letters.ts'
 import { EventTime, type InputTimes } from './event-time.ts'
 import { LiveRecord } from './live-record.ts'
@@ -68,6 +71,8 @@ export class Task implements StoreContext, TaskWork {
   punctuationCount = 0
   current: StreamRecord<unknown, unknown> | undefined
   isCommitRequested = false
+  /** Set while a task with calls is started. */
+  calls: ReadAhead | undefined
   /** True if a processor has run since the last commit. */
   mayHaveWritten = false
   readonly #topology: Topology
@@ -143,6 +148,8 @@ export class Task implements StoreContext, TaskWork {
       step.init()
       for (const store of step.stores.values()) if (store instanceof SerdeTimerStore) this.#addTimers(step, store)
     }
+    const sources = this.#sources.map(({ step }) => step)
+    if ([...this.steps].some(({ callSpec }) => callSpec !== undefined)) this.calls = new ReadAhead(this, sources)
   }
 
   /** Closes the processors and keeps the stores. */
@@ -158,6 +165,8 @@ export class Task implements StoreContext, TaskWork {
     this.#byStreamTime.clear()
     this.#byWallClock.clear()
     this.timers.clear()
+    this.calls?.close()
+    this.calls = undefined
     closeAll(steps)
   }
 
@@ -167,18 +176,51 @@ export class Task implements StoreContext, TaskWork {
 
   process(bare: RecordToProcess): MaybePromise<void> {
     const source = this.sourceFor(bare.topic)
+    if (this.calls?.hasCalls(source.step)) return this.#processWithCalls(source, bare)
     return whenReady(source.read(bare), (record) => record && this.processRead(source, bare, record))
   }
 
-  /** Processes a record that its source has already deserialized. */
-  processRead(source: Source, bare: RecordToProcess, record: StreamRecord<unknown, unknown>): MaybePromise<void> {
+  async #processWithCalls(source: Source, bare: RecordToProcess): Promise<void> {
+    const ahead = new AheadRecord()
+    const record = await this.readAhead(source, bare, ahead)
+    await Promise.all(this.calls!.queues.map((queue) => queue.start()))
+    await (record === undefined ? ahead.finish(this.outcomes) : this.processRead(source, bare, record, ahead))
+  }
+
+  /** Deserializes a record, and runs the steps up to its calls. That has no effect on the task's stores, output or time. */
+  readAhead(
+    source: Source,
+    bare: RecordToProcess,
+    ahead: AheadRecord,
+  ): MaybePromise<StreamRecord<unknown, unknown> | undefined> {
+    const leave = () => {
+      this.outcomes.ahead = undefined
+    }
+    this.outcomes.ahead = ahead
+    this.#source = bare
+    let read: MaybePromise<StreamRecord<unknown, unknown> | undefined>
+    try {
+      read = whenReady(source.read(bare), (record) => record && whenReady(source.step.process(record), () => record))
+      return isPromise(read) ? read.finally(leave) : read
+    } finally {
+      if (!isPromise(read)) leave()
+    }
+  }
+
+  /** Processes a record that its source has already deserialized, or finishes one that was read ahead. */
+  processRead(
+    source: Source,
+    bare: RecordToProcess,
+    record: StreamRecord<unknown, unknown>,
+    ahead?: AheadRecord,
+  ): MaybePromise<void> {
     this.#source = bare
     this.#sourceBytes = undefined
     const { outcomes } = this
     if (!outcomes.begin(bare)) return
     this.advanceTo(record.timestamp)
     source.step.times.add(record.timestamp)
-    const done = this.#settled(source.step.process(record))
+    const done = this.#settled(ahead === undefined ? source.step.process(record) : ahead.finish(outcomes))
     if (done !== undefined) return done.then(outcomes.endLater)
     outcomes.end()
   }
@@ -502,7 +544,7 @@ export class Task implements StoreContext, TaskWork {
       return
     }
     const processor = node.kind === 'sink' ? new Sink(node, this) : node.make()
-    const isOwn = processor instanceof Operator || processor instanceof InlineOperator || processor instanceof Sink
+    const isOwn = [Operator, InlineOperator, CallOperator, Sink].some((kind) => processor instanceof kind)
     const step = new (isOwn ? Step : ProcessorStep)(node.name, this, processor)
     this.#steps.set(node.name, step)
     for (const declared of declaredParents.get(node.name) ?? node.parents) {

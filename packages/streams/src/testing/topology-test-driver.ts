@@ -20,7 +20,7 @@ import { WaitingRecords } from './waiting-records.ts'
 
 /** Options of a `TopologyTestDriver`. The application id defaults to `test`. */
 export interface TestDriverOptions
-  extends Partial<Omit<TaskSettings, 'waitsForOutages' | 'consecutiveDeadLettersMax'>> {
+  extends Partial<Omit<TaskSettings, 'waitsForOutages' | 'isTransient' | 'consecutiveDeadLettersMax'>> {
   readonly applicationId?: string
   /** The initial wall-clock time. Default: 0. */
   readonly startMs?: number

@@ -6,9 +6,11 @@ import {
   type FailurePolicy,
   type Health,
   type ShareConsumer,
+  string,
   succeeded,
   valueAsString,
 } from '@ottla/client'
+import { KafkaStreams, type KStream, StreamsBuilder } from '@ottla/streams'
 import type { Stage } from '../client/stage.ts'
 
 /** What a rule of the contract gives to a caller. The input is the topic `b`, whose values are ids. */
@@ -19,7 +21,7 @@ export interface UserCode {
 }
 
 export interface Instance {
-  readonly client: Client
+  readonly client: Pick<Client, 'clock' | 'close' | 'prometheusMetrics'>
   readonly running: Promise<unknown>
   health(): Health
 }
@@ -30,6 +32,8 @@ export interface ContractCaller {
   readonly hasBatches: boolean
   readonly keepsKeyOrder: boolean
   prepare?(client: Client): Promise<unknown>
+  /** The header of a dead letter that has the error, unless it is `x-error`. */
+  readonly errorHeader?: string
   start(stage: Stage, code: UserCode): Instance
   /** Counts the input that a new instance would not get. */
   countCommitted(client: Client): Promise<number>
@@ -51,8 +55,43 @@ function consumerRun(
       const consumer = client.consumer({ groupId: 'g', topics: ['b'] })
       return { client, running: run(consumer, code, client), health: () => consumer.health() }
     },
-    countCommitted: async (client) =>
-      (await client.admin.groups.committed('g')).reduce((sum, { offset }) => sum + offset, 0),
+    countCommitted: sumOffsets,
+  }
+}
+
+async function sumOffsets(client: Client): Promise<number> {
+  return (await client.admin.groups.committed('g')).reduce((sum, { offset }) => sum + offset, 0)
+}
+
+function streamsCall(
+  name: string,
+  hasBatches: boolean,
+  call: (input: KStream<string, string>, code: UserCode) => unknown,
+): ContractCaller {
+  return {
+    name,
+    hasBatches,
+    keepsKeyOrder: true,
+    errorHeader: '__streams.errors.message',
+    start(stage, code) {
+      const client = stage.client()
+      const builder = new StreamsBuilder({ defaults: { key: string(), value: string() } })
+      call(builder.stream('b'), code)
+      // Fewer polls and commits make the long waits cheap to simulate.
+      const pace = { pollMs: 500, commitIntervalMs: 500, consumer: { fetchMaxWaitMs: 500 } }
+      const app = new KafkaStreams(builder.build(), { applicationId: 'g', client, defaults: 'safe-v2', ...pace })
+      const { retryTopics: _, ...onFailure } = code.onFailure
+      return {
+        client: {
+          clock: client.clock,
+          close: ({ timeoutMs = 30_000 } = {}) => app.close({ timeoutMs }),
+          prometheusMetrics: () => app.prometheusMetrics(),
+        },
+        running: app.run({ onFailure, closeOn: [] }),
+        health: () => app.health(),
+      }
+    },
+    countCommitted: sumOffsets,
   }
 }
 
@@ -102,5 +141,20 @@ export const callers: readonly ContractCaller[] = [
   queueRun('a queue', false, (worker, code) => worker.run({ ...singly(code), concurrency: 3 })),
   queueRun('a queue with batches', true, (worker, { handle, ...options }) =>
     worker.run({ ...options, eachBatch: ({ records }, { signal }) => handle(records.map(idOf), signal) }),
+  ),
+  streamsCall('call of Streams', false, (input, { handle, timeoutMs: timeout }) =>
+    input.call((id, _key, { signal }) => handle([Number(id)], signal), { name: 'handle', concurrency: 1, timeout }),
+  ),
+  streamsCall('callInBatches of Streams', true, (input, { handle, timeoutMs: timeout }) =>
+    input.callInBatches(
+      async (records, { signal }) => {
+        await handle(
+          records.map(({ value }) => Number(value)),
+          signal,
+        )
+        return records
+      },
+      { name: 'handle', batchSize: 500, concurrency: 1, timeout },
+    ),
   ),
 ]

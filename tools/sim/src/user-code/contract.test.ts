@@ -109,7 +109,7 @@ describe.each(callers)('$name', (caller) => {
     const instance = scene.start()
     await scene.expectDead([9], 8_000)
     expect(scene.calls.filter(({ ids }) => String(ids) === '9')).toHaveLength(1)
-    expect(headerAsString((await scene.readDead())[0]!, 'x-error')).toContain('no such customer')
+    expect(headerAsString((await scene.readDead())[0]!, caller.errorHeader ?? 'x-error')).toContain('no such customer')
     expect(instance.health()).toMatchObject({
       state: 'working',
       deadLetters: { count: 1 },

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest'
 import { type KafkaStreams, QueryableStoreTypes, StreamsBuilder } from '../../index.ts'
-import { toPrometheus } from '../../rest/prometheus.ts'
 import { concatenation, Scene, text } from '../../testing/scene.ts'
+import { toPrometheus } from '../monitoring/prometheus.ts'
 
 const CLEANER = {
   'log.cleanup.policy': 'compact',

@@ -42,6 +42,7 @@ export class InputMerge {
   readonly #options: InputMergeOptions
   readonly #entries: readonly Entry[]
   readonly #sliceRecordsMax: number
+  readonly #hasCalls: boolean
   /** The partitions that have a fetched record, sorted so that the oldest record is last. */
   #ready: Entry[] = []
   /** The partition of the last processed record. It is missing from `#ready` until its next record is read. */
@@ -64,6 +65,7 @@ export class InputMerge {
   constructor(inputs: readonly TaskInput[], options: InputMergeOptions) {
     this.#options = options
     this.#sliceRecordsMax = SLICE_RECORDS_MAX * inputs.length
+    this.#hasCalls = inputs.some(({ task }) => task.calls !== undefined)
     this.#entries = inputs
       .flatMap((input) => input.partitions.map((partition) => ({ input, partition })))
       .map(({ input, partition }, rank) => ({ input, partition, rank, hasEmptySibling: false }))
@@ -87,8 +89,14 @@ export class InputMerge {
       if (count > 0 && (count >= this.#sliceRecordsMax || this.#isCommitRequested || this.#nowMs >= deadlineMs)) return
       const outcome = this.#run(runLength)
       if (outcome === 'drained') return
-      if (isPromise(outcome)) return outcome.then(() => this.#continueSlice(deadlineMs))
+      if (isPromise(outcome)) return outcome.then(() => this.#resumeSlice(deadlineMs))
     }
+  }
+
+  /** Reading ahead for calls can take many promises without processing a record, and must not delay the commit. */
+  #resumeSlice(deadlineMs: number): MaybePromise<void> {
+    if (!this.#hasCalls || this.#options.clock.monotonicMs() < deadlineMs) return this.#continueSlice(deadlineMs)
+    this.#entries[0]!.input.task.host.wake?.()
   }
 
   /** Processes up to `length` records. Stops early when a user function returns a promise. */

@@ -6,6 +6,7 @@ import { sizeOfInput } from '../../runtime/input-record.ts'
 import type { Shortcut } from '../../runtime/shortcut.ts'
 import type { Source } from '../../runtime/source.ts'
 import type { Task } from '../../runtime/task.ts'
+import type { RecordToProcess } from '../../runtime/task-host.ts'
 import type { FeedCursor } from './feed-cursor.ts'
 import type { PlacementCheck } from './placement-check.ts'
 
@@ -85,7 +86,7 @@ export class InputPartition implements TopicPartition {
         if (isPromise(record)) return this.#acceptLater(record)
         this.#accept(record)
       } catch (error) {
-        this.#stall(error)
+        this.stall(error)
       }
     }
   }
@@ -100,9 +101,18 @@ export class InputPartition implements TopicPartition {
     this.lastTimestamp = record.timestamp
     if (record.timestamp > this.partitionTime) this.partitionTime = record.timestamp
     this.placement?.sample(bare, record.key)
-    const processing = task.processRead(this.source, bare, record)
+    const processing = this.process(task, bare, record)
     if (processing !== undefined) return this.#finishLater(processing, bare.offset, task)
     this.cursor.pass()
+  }
+
+  protected process(task: Task, bare: RecordToProcess, record: StreamRecord<unknown, unknown>): MaybePromise<void> {
+    return task.processRead(this.source, bare, record)
+  }
+
+  protected stall(error: unknown): void {
+    if (!(error instanceof TransientError)) throw error
+    this.outage = error
   }
 
   async #finishLater(processing: Promise<void>, offset: number, task: Task): Promise<void> {
@@ -116,14 +126,9 @@ export class InputPartition implements TopicPartition {
     try {
       this.#accept(await record)
     } catch (error) {
-      this.#stall(error)
+      this.stall(error)
     }
     return this.readHead()
-  }
-
-  #stall(error: unknown): void {
-    if (!(error instanceof TransientError)) throw error
-    this.outage = error
   }
 
   #accept(record: StreamRecord<unknown, unknown> | undefined): void {

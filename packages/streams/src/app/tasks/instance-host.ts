@@ -4,7 +4,8 @@ import { ProcessingFailure } from '../../operators/processing-failure.ts'
 import type { TaskHost } from '../../runtime/task-host.ts'
 import type { Instance } from '../instance.ts'
 
-export interface TaskOutput extends Pick<TaskHost, 'send' | 'sendResult' | 'threadState' | 'setbacks'> {
+export interface TaskOutput
+  extends Pick<TaskHost, 'send' | 'sendResult' | 'threadState' | 'setbacks' | 'wake' | 'callQueueOf'> {
   /** Returns whether the thread has to stop or rebalance, and so cannot wait for a serde to become available. */
   readonly isInterrupted: () => boolean
 }
@@ -18,7 +19,7 @@ const LATE_WARNING_INTERVAL_MS = 10_000
 
 /** Connects a task to the brokers and to its state on disk. `state` is undefined only for a task without stores. */
 export function instanceHost(
-  { client, settings, logger, topology }: Instance,
+  { client, settings, logger, topology, watch }: Instance,
   state: TaskState | undefined,
   { isInterrupted, ...output }: TaskOutput,
 ): TaskHost {
@@ -42,6 +43,7 @@ export function instanceHost(
     ...output,
     waitForRetry,
     writesOwnTimes: settings.eventTimeHeader !== 'none',
+    reportDeadLetter: (error) => watch.onForwarded({ error }, true),
     outages: new Map(),
     // A rollback would also take committed writes from a store without a changelog.
     canUndo:

@@ -5,6 +5,8 @@ import { Shortcut } from '../../runtime/shortcut.ts'
 import type { Task } from '../../runtime/task.ts'
 import type { InputOffset } from '../group/task-group.ts'
 import type { TaskPlan } from '../topic-plan.ts'
+import { AheadCursor } from './ahead-cursor.ts'
+import { CallingPartition } from './calling-partition.ts'
 import { FeedCursor } from './feed-cursor.ts'
 import { InputPartition } from './input-partition.ts'
 import {
@@ -46,8 +48,11 @@ export class TaskInput {
     task.start()
     this.partitions = plan.inputs.map((input, index) => {
       const { offset, leaderEpoch } = start.committedOf(input) ?? {}
-      const cursor = new FeedCursor(feeds.open(input, offset, leaderEpoch), start.inputEndOf(input))
-      const partition = new InputPartition(input, cursor, task.sourceFor(input.topic))
+      const [feed, end] = [feeds.open(input, offset, leaderEpoch), start.inputEndOf(input)]
+      const source = task.sourceFor(input.topic)
+      const partition = task.calls?.hasCalls(source.step)
+        ? new CallingPartition(input, new AheadCursor(feed, end), task)
+        : new InputPartition(input, new FeedCursor(feed, end), source)
       partition.shortcut = Shortcut.create(task, partition.source)
       partition.committedOffset = offset
       partition.partitionTime = saved[index]!.partitionTime
@@ -59,6 +64,11 @@ export class TaskInput {
   /** True if the task has processed a record, or has none to process. */
   get hasBegun(): boolean {
     return this.processedCount > 0 || this.partitions.every(({ lag }) => lag === 0)
+  }
+
+  /** True if a partition's next record has the results of its calls. */
+  get hasCallResults(): boolean {
+    return this.partitions.some(({ cursor }) => cursor instanceof AheadCursor && cursor.first?.ahead.pendingCount === 0)
   }
 
   get hasUncommitted(): boolean {

@@ -2,6 +2,8 @@ import { PartitionFeeds } from '@ottla/client/parts'
 import { AssertionError } from '@ottla/platform'
 import { StreamsError } from '../../errors.ts'
 import { type ThreadSensors, threadSensors } from '../../metrics/sensors.ts'
+import type { CallSpec } from '../../operators/call.ts'
+import { ThreadCallQueue } from '../../runtime/calls/call-queue.ts'
 import type { HostPartitions } from '../../runtime/instance-view.ts'
 import { Rollback, Setbacks } from '../../runtime/setbacks.ts'
 import { ClassicTaskGroup } from '../group/classic-task-group.ts'
@@ -42,6 +44,10 @@ export class StreamThread {
   readonly startMs: number
   readonly tasks: ThreadTasks
   readonly sensors: ThreadSensors
+  /** By the name of their step. */
+  readonly callQueues = new Map<string, ThreadCallQueue>()
+  /** What the loop is doing, if that can take long, and since when on the monotonic clock. */
+  activity: { readonly name: 'processing' | 'committing'; readonly sinceMs: number } | undefined
   readonly #index: number
   readonly #instance: Instance
   readonly #events: ThreadEvents
@@ -72,6 +78,11 @@ export class StreamThread {
     return this.tasks.areAllRunning && !this.#parts.group.lacksTopics ? 'RUNNING' : 'PARTITIONS_ASSIGNED'
   }
 
+  /** Since when the thread's writes or commits have been failing, on the monotonic clock. */
+  get failingSinceMs(): number | undefined {
+    return this.#failingSinceMs
+  }
+
   /** True if other members may own the active tasks, which the thread cannot close while it waits for a broker. */
   get hasLostTasks(): boolean {
     return this.#parts.group.change?.kind === 'lost'
@@ -83,6 +94,7 @@ export class StreamThread {
     try {
       this.#parts.group.join()
       while (!this.#isStopping) await this.#runOnce().catch((error: unknown) => this.#recover(error))
+      if (this.callQueues.size > 0) await this.#finishCalls()
       await this.#commitOrRollBack()
       await this.tasks.closeAll({ isCommitted: true })
     } catch (error) {
@@ -93,6 +105,7 @@ export class StreamThread {
       })
       throw error
     } finally {
+      for (const queue of this.callQueues.values()) queue.close()
       this.#parts.inputFeeds.close()
       this.#parts.changelogFeeds.close()
       await this.#output?.close(lastWritesMs)
@@ -138,6 +151,8 @@ export class StreamThread {
       }),
       output: {
         setbacks: new Setbacks(),
+        wake: wakeup.wake,
+        callQueueOf: (step, spec) => this.#callQueueOf(step, spec),
         send: (record) => this.#output!.send(record),
         sendResult: (record, isBorrowed) => this.#output!.sendResult(record, isBorrowed),
         threadState: () => this.#output!.shared,
@@ -150,7 +165,33 @@ export class StreamThread {
     }
   }
 
-  async #runOnce(): Promise<void> {
+  #callQueueOf(step: string, spec: CallSpec): ThreadCallQueue {
+    const { watch, settings } = this.#instance
+    const { wake, fail } = this.#parts.wakeup
+    const queue =
+      this.callQueues.get(step) ??
+      new ThreadCallQueue(step, spec, { watch, policy: settings.callPolicy, onChanged: wake, onFatal: fail })
+    this.callQueues.set(step, queue)
+    return queue
+  }
+
+  /** Gives the running calls the time of `close`, and processes their results, so that the next owner does not repeat them. */
+  async #finishCalls(): Promise<void> {
+    const { client, closeTimeoutMs } = this.#instance
+    const deadlineMs = client.clock.monotonicMs() + closeTimeoutMs()
+    const queues = [...this.callQueues.values()]
+    for (const queue of queues) queue.stop()
+    while (client.clock.monotonicMs() < deadlineMs) {
+      const isCalling = queues.some((queue) => queue.isCalling)
+      if (!isCalling) this.#parts.wakeup.wake()
+      const count = await this.#runOnce().catch((error: unknown) => this.#recover(error))
+      const hasResults = this.tasks.running.some(({ input }) => input!.hasCallResults)
+      if (!isCalling && !(count && hasResults)) return
+    }
+  }
+
+  /** Returns the number of records that were processed. */
+  async #runOnce(): Promise<number> {
     const { group, wakeup } = this.#parts
     const { client, settings } = this.#instance
     for (let change = group.change; change !== undefined; change = group.change) await this.#apply(change)
@@ -169,6 +210,7 @@ export class StreamThread {
     const untilCommitMs = settings.commitIntervalMs === 0 ? settings.pollMs : Math.ceil(this.#committer.dueMs - restMs)
     await wakeup.rest(restoredCount + processedCount > 0 ? 0 : Math.min(this.#chooseRestMs(), untilCommitMs))
     this.sensors.poll.record(1, client.clock.monotonicMs() - restMs)
+    return processedCount
   }
 
   /** Looks up the end offsets of a paused or stalled thread, whose fetches stop when their buffers are full. */
@@ -214,6 +256,7 @@ export class StreamThread {
     const { client, settings, logger } = this.#instance
     const { maxPollIntervalMs } = settings.consumer
     const startMs = client.clock.monotonicMs()
+    this.activity = { name: 'processing', sinceMs: startMs }
     let resigning: Promise<void> | undefined
     const watchdog = client.clock.setTimer(maxPollIntervalMs, () => {
       logger.warn({ thread: this.name, maxPollIntervalMs }, 'leaving the group: a record has taken too long')
@@ -227,6 +270,7 @@ export class StreamThread {
       await this.tasks.punctuate()
       return count
     } finally {
+      this.activity = undefined
       watchdog.cancel()
       await resigning?.then(() => this.#parts.group.join())
     }
@@ -235,11 +279,18 @@ export class StreamThread {
   async #commit(): Promise<boolean> {
     const { running } = this.tasks
     const commitsBefore = this.sensors.commit.total
-    const isCommitted = this.#output === undefined || (await this.#committer.commit(running, this.#output))
+    let isCommitted: boolean
+    this.activity = { name: 'committing', sinceMs: this.#instance.client.clock.monotonicMs() }
+    try {
+      isCommitted = this.#output === undefined || (await this.#committer.commit(running, this.#output))
+    } finally {
+      this.activity = undefined
+    }
     const isIdle =
       this.tasks.areAllRunning && running.every(({ input }) => input!.partitions.every(({ lag }) => lag === 0))
     if (isIdle || this.sensors.commit.total > commitsBefore) this.#failingSinceMs = undefined
-    if (isCommitted) this.#parts.output.setbacks.markCommitted((id) => this.tasks.open.get(id)?.input?.hasBegun === true)
+    if (isCommitted)
+      this.#parts.output.setbacks.markCommitted((id) => this.tasks.open.get(id)?.input?.hasBegun === true)
     return isCommitted
   }
 

@@ -33,7 +33,7 @@ export class BranchedKStream<K, V, N extends string = never> {
     const name = part.graph.nameStep('KSTREAM-BRANCH-', named.name)
     const node = part.graph.add(
       [part.node],
-      processorNode(name, () => branching(taken)),
+      processorNode(name, () => branching(taken), { isStateless: true }),
     )
     this.#part = { ...part, node }
   }
@@ -64,7 +64,10 @@ export class BranchedKStream<K, V, N extends string = never> {
     const child = node.name + name
     graph.nameStep('KSTREAM-BRANCH-')
     this.#taken.push({ child, predicate })
-    const branch = new KStream({ ...this.#part, node: graph.add([node], processorNode(child, passingOn)) })
+    const branch = new KStream({
+      ...this.#part,
+      node: graph.add([node], processorNode(child, passingOn, { isStateless: true })),
+    })
     const stream = branched.with === undefined ? branch : branched.with(branch)
     if (stream !== undefined) this.#streams[name] = stream
   }

@@ -1,7 +1,9 @@
-import type { Serde, Topic } from '@ottla/client'
+import type { CallContext, Serde, Topic } from '@ottla/client'
 import { GraphNode } from '../../graph/graph-node.ts'
 import { newRepartition } from '../../graph/repartition.ts'
+import type { MaybePromise } from '../../maybe-promise.ts'
 import { preaggregating } from '../../operators/aggregates/preaggregate.ts'
+import type { CallInput } from '../../operators/call.ts'
 import type { ValueJoiner } from '../../operators/joins/stream-join.ts'
 import type { GlobalTableJoiner } from '../../operators/joins/table-lookup.ts'
 import { operator } from '../../operators/operator.ts'
@@ -22,6 +24,7 @@ import { synchronous } from '../../operators/synchronous.ts'
 import type { FixedKeyProcessor, Processor, ProcessorOptions } from '../../processor.ts'
 import type { TopicNameExtractor } from '../../topology/topology-node.ts'
 import type { JoinWindows } from '../../windows.ts'
+import { addCall, type Called, type CalledInBatches } from '../calls.ts'
 import {
   checkStepOptions,
   type Materialized,
@@ -165,8 +168,56 @@ export class KStream<K, V> {
   ): KStream<K, A> {
     if (!(maxKeys >= 0)) throw new RangeError(`preaggregate: maxKeys must be at least 0, but is ${maxKeys}`)
     const make = () => preaggregating(begin, add, { maxKeys, acrossTasks })
-    const node = this.#step('KSTREAM-PREAGGREGATE-', options, make, { changesValue: true })
+    const node = this.#step('KSTREAM-PREAGGREGATE-', options, make, { changesValue: true, isStateless: false })
     return this.#with<K, A>({ node, value: options.value })
+  }
+
+  /**
+   * Maps each value with a call to a service. Calls overlap, except those of one key, and their results go on in the order
+   * of their partition. A call that fails is retried without holding a transaction open. It can be repeated after a crash,
+   * but its result counts once. If a store or another call comes earlier, the records first pass an internal topic.
+   *
+   * @example
+   * ```ts
+   * import type { KStream } from '@ottla/streams'
+   *
+   * declare const payments: KStream<string, { amount: number; currency: string }>
+   * const euros = payments.call(
+   *   async ({ amount, currency }, _key, { signal }) => {
+   *     const response = await fetch(`http://rates/${currency}`, { signal })
+   *     if (!response.ok) throw Object.assign(new Error(response.statusText), { response })
+   *     return amount * Number(await response.text())
+   *   },
+   *   { name: 'convert', concurrency: 64, timeout: '5s' },
+   * )
+   * ```
+   */
+  call<R>(call: (value: V, key: K, context: CallContext) => MaybePromise<R>, options: Called<K, V, R>): KStream<K, R> {
+    const run = async ([one]: readonly CallInput<unknown, unknown>[], context: CallContext) => [
+      await call(one!.value as V, one!.key as K, context),
+    ]
+    return new KStream(addCall(this.part, run, options, false))
+  }
+
+  /**
+   * Like `call`, with up to `batchSize` records in each call. It must return one result for each, in their order.
+   *
+   * @example
+   * ```ts
+   * import type { KStream } from '@ottla/streams'
+   *
+   * declare const reviews: KStream<string, string>
+   * declare const embed: (texts: string[]) => Promise<number[][]>
+   * const vectors = reviews.callInBatches((records) => embed(records.map(({ value }) => value)), { name: 'embed', batchSize: 100 })
+   * ```
+   */
+  callInBatches<R>(
+    call: (records: readonly CallInput<K, V>[], context: CallContext) => MaybePromise<readonly R[]>,
+    options: CalledInBatches<K, V, R>,
+  ): KStream<K, R> {
+    const run = async (records: readonly CallInput<unknown, unknown>[], context: CallContext) =>
+      call(records as readonly CallInput<K, V>[], context)
+    return new KStream(addCall(this.part, run, options, true))
   }
 
   /**
@@ -253,7 +304,10 @@ export class KStream<K, V> {
   merge<V2>(other: KStream<K, V2>, named?: Named): KStream<K, V | V2> {
     const { graph, node, isRekeyed, sources } = this.part
     const changesKey = isRekeyed || other.part.isRekeyed
-    const merged = processorNode(graph.nameStep('KSTREAM-MERGE-', nameOf(named)), passingOn, { changesKey })
+    const merged = processorNode(graph.nameStep('KSTREAM-MERGE-', nameOf(named)), passingOn, {
+      changesKey,
+      isStateless: true,
+    })
     graph.add([node, other.part.node], merged)
     return this.#with<K, V | V2>({
       node: merged,
@@ -473,7 +527,10 @@ export class KStream<K, V> {
     options?: StepOptions,
   ): GraphNode {
     const { graph, node } = this.part
-    return graph.add([node], processorNode(graph.nameStep(prefix, nameOf(named)), make, options))
+    return graph.add(
+      [node],
+      processorNode(graph.nameStep(prefix, nameOf(named)), make, { isStateless: true, ...options }),
+    )
   }
 
   /** Derives a new stream. It inherits the key serde unless `changed` overrides it, but never the value serde. */
