@@ -8,6 +8,7 @@ import { groupsWorkload } from './workload/groups.ts'
 import { linksWorkload } from './workload/links.ts'
 import { metadataWorkload } from './workload/metadata.ts'
 import { operatorWorkload } from './workload/operator.ts'
+import { processorWorkload } from './workload/processor.ts'
 import { produceWorkload } from './workload/produce.ts'
 import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
@@ -44,6 +45,7 @@ export const workloads: readonly Workload[] = [
   balanceWorkload,
   balanceModelWorkload,
   streamsWorkload,
+  processorWorkload,
   tablesWorkload,
   sqlWorkload,
   sqlWindowsWorkload,

@@ -1,4 +1,4 @@
-import { SimulatedBroker } from '@ottla/broker/testing'
+import type { SimulatedBroker } from '@ottla/broker/testing'
 import { Client, succeeded } from '@ottla/client'
 import type { World } from '@ottla/platform/simulated'
 import { QueryError } from '@ottla/streams'
@@ -7,11 +7,12 @@ import { demand } from '../checkers/violation.ts'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { INPUT_TIMEOUT_MS, injectAll } from './actors/instance-faults.ts'
 import { createWorld } from './create-world.ts'
+import { runPlan } from './streams/run-plan.ts'
 import { streamsInjections } from './streams/streams-faults.ts'
 import { drawInput, writeInput } from './streams/streams-input.ts'
 import { StreamsInspector } from './streams/streams-inspector.ts'
 import { type InstanceParts, StreamsInstance } from './streams/streams-instance.ts'
-import { drawStreamsPlan, hasReliableState, SESSION_TIMEOUT_MS } from './streams/streams-plan.ts'
+import { drawStreamsPlan, hasReliableState } from './streams/streams-plan.ts'
 import { inputTopics, outputTopics } from './streams/streams-program.ts'
 
 /**
@@ -31,34 +32,7 @@ const SETTLING_MS_MAX = 120_000
 async function runStreams(seed: number, options: RunOptions = {}): Promise<RunReport> {
   const world = createWorld(`streams ${seed}`, options.logLevel ?? 'info')
   const plan = drawStreamsPlan(world.random.fork('plan'))
-  options.onPlan?.(plan)
-  const broker = await SimulatedBroker.prepare(world, {
-    settings: {
-      'offsets.topic.num.partitions': '1',
-      'transaction.state.log.num.partitions': '1',
-      'group.initial.rebalance.delay.ms': '50',
-      'group.streams.initial.rebalance.delay.ms': '50',
-      'group.streams.min.session.timeout.ms': `${SESSION_TIMEOUT_MS}`,
-      'group.streams.session.timeout.ms': `${SESSION_TIMEOUT_MS}`,
-      'group.streams.min.heartbeat.interval.ms': '1000',
-      'group.streams.heartbeat.interval.ms': '1000',
-      'group.streams.num.standby.replicas': `${plan.settings.numStandbyReplicas}`,
-      'group.streams.acceptable.recovery.lag': `${plan.settings.acceptableRecoveryLag}`,
-      'log.cleaner.backoff.ms': '2000',
-    },
-  })
-  const bootstrapServers = `${broker.node.name}:${broker.port}`
-  const untilViolation = () =>
-    new Promise<RunReport['counts']>((resolve, onViolation) => {
-      play(broker, { world, plan, bootstrapServers, onViolation }).then(resolve, onViolation)
-    })
-  try {
-    const counts = await world.run(untilViolation, { limitMs: 1_800_000 })
-    const { traceHash, eventCount, nowMs } = world
-    return { seed, traceHash, eventCount, virtualMs: Math.round(nowMs), counts }
-  } finally {
-    options.onLog?.(world.log.lines())
-  }
+  return runPlan({ seed, world, plan }, options, play)
 }
 
 async function play(broker: SimulatedBroker, parts: InstanceParts): Promise<RunReport['counts']> {

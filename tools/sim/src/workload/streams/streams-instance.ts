@@ -1,6 +1,7 @@
 import { Client } from '@ottla/client'
+import type { Clock } from '@ottla/platform'
 import type { SeededRandom, SimulatedNode, World } from '@ottla/platform/simulated'
-import { KafkaStreams } from '@ottla/streams'
+import { KafkaStreams, type Topology } from '@ottla/streams'
 import { Violation } from '../../checkers/violation.ts'
 import { SESSION_TIMEOUT_MS, type StreamsPlan } from './streams-plan.ts'
 import { APPLICATION_ID, streamsProgram } from './streams-program.ts'
@@ -14,6 +15,8 @@ export interface InstanceParts {
   readonly world: World
   readonly plan: StreamsPlan
   readonly bootstrapServers: string
+  /** Builds the topology, which calls `onEvent` for each input record. The default is `streamsProgram`. */
+  readonly program?: (onEvent: () => Promise<void> | undefined, clock: Clock) => Topology
   /** Fails the run. */
   onViolation(error: unknown): void
 }
@@ -36,11 +39,11 @@ export class StreamsInstance {
 
   /** Starts the instance without waiting for its startup, so that faults can also occur during startup. */
   start(): void {
-    const { plan, bootstrapServers, onViolation } = this.#parts
+    const { plan, bootstrapServers, onViolation, program = (onEvent) => streamsProgram(plan, onEvent) } = this.#parts
     const platform = this.node.restart()
     this.#client = new Client({ bootstrapServers, platform })
     const app = new KafkaStreams(
-      streamsProgram(plan, () => this.#onEvent()),
+      program(() => this.#onEvent(), platform.clock),
       {
         ...plan.settings,
         applicationId: APPLICATION_ID,
