@@ -29,13 +29,22 @@ public class StreamsBench {
     System.out.println("done " + (System.nanoTime() - startNs) / 1e9 + " " + (system.getProcessCpuTime() - startCpuNs) / 1e9);
   }
 
+  static String call(String value) {
+    try {
+      Thread.sleep(20);
+    } catch (InterruptedException error) {
+      throw new IllegalStateException(error);
+    }
+    return value;
+  }
+
   public static void main(String[] args) {
     String work = args[0], output = args[4] + "-out";
     total = Long.parseLong(args[5]);
     warmUp = Long.parseLong(args[7]);
     StreamsBuilder builder = new StreamsBuilder();
     KStream<String, String> input =
-        builder.<String, String>stream(work.equals("table") ? "keys" : "records").peek((key, value) -> counted(1));
+        builder.<String, String>stream(work.equals("table") ? "keys" : work.equals("call") ? "calls" : "records").peek((key, value) -> counted(1));
     switch (work) {
       case "map" -> input.mapValues(value -> value.toUpperCase()).filter((key, value) -> !value.endsWith("0")).to(output);
       case "count" -> input.groupByKey().count().toStream().to(output, Produced.valueSerde(Serdes.Long()));
@@ -48,6 +57,7 @@ public class StreamsBench {
       case "join" -> input
           .join(builder.<String, String>table("table"), (value, other) -> value.substring(50) + other.substring(50))
           .to(output);
+      case "call" -> input.mapValues(StreamsBench::call).to(output);
       default -> input.toTable(Materialized.as("keys"));
     }
     Properties settings = new Properties();

@@ -1,5 +1,6 @@
 // Runs one row of `bench streams` on @ottla/streams. Prints `done SECONDS CPU_SECONDS`, measured from the end of the
 // warm-up to the last record processed or restored. Exits on SIGTERM.
+import { setTimeout } from 'node:timers/promises'
 import { string } from '@ottla/client'
 import { KafkaStreams, StreamsBuilder, TimeWindows } from '@ottla/streams'
 
@@ -22,7 +23,8 @@ function counted(more) {
 }
 
 const builder = new StreamsBuilder({ defaults: { key: string(), value: string() } })
-const input = builder.stream(work === 'table' ? 'keys' : 'records').peek(() => counted(1))
+const source = builder.stream({ table: 'keys', call: 'calls' }[work] ?? 'records')
+const input = work === 'call' ? source : source.peek(() => counted(1))
 const programs = {
   map: () =>
     input
@@ -38,6 +40,12 @@ const programs = {
       .toStream(({ key }) => key)
       .to(output),
   join: () => input.join(builder.table('table'), (value, other) => value.slice(50) + other.slice(50)).to(output),
+  call: () =>
+    input
+      .peek(() => counted(0))
+      .call((value) => setTimeout(20, value), { name: 'service', concurrency: 64 })
+      .peek(() => counted(1))
+      .to(output),
   table: () => input.toTable({ store: 'keys' }),
 }
 programs[work]()
@@ -48,6 +56,7 @@ const app = new KafkaStreams(builder.build(), {
   bootstrapServers,
   stateDir,
   ...(guarantee === 'safe-v1' ? { defaults: guarantee } : { processingGuarantee: guarantee }),
+  ...(work === 'call' && { defaults: 'safe-v2' }),
   commitIntervalMs: Number(commitMs),
   onRestore({ partition, restoredCount, endOffset }) {
     if (endOffset > 0) counted(restoredCount - (restored.get(partition) ?? 0))

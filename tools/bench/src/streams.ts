@@ -46,7 +46,7 @@ interface Library {
 interface Row {
   readonly name: string
   /** The topology that the driver runs. */
-  readonly work: 'map' | 'count' | 'window' | 'join' | 'table'
+  readonly work: 'map' | 'count' | 'window' | 'join' | 'table' | 'call'
   readonly isExactlyOnce?: boolean
 }
 
@@ -66,6 +66,7 @@ const rows: readonly Row[] = [
   ...streamRows,
   ...streamRows.map((row) => ({ ...row, name: `${row.name}, exactly once`, isExactlyOnce: true })),
   { name: 'new keys on disk, then restore', work: 'table' },
+  { name: 'calls of 20 ms, exactly once', work: 'call', isExactlyOnce: true },
 ]
 
 const DRIVERS = 'tools/bench/drivers'
@@ -74,19 +75,24 @@ const PARTITION_COUNT = 4
 const HOT_KEY_COUNT = 10_000
 const RECORDS_PER_SEND = 5000
 const RECORDS_PER_MS = 10
+/** The records of the row with calls, which has one partition. Kafka Streams makes one call at a time, and so gets fewer. */
+const CALL_COUNTS = { own: 20_000, java: 300 }
 const ROW_MS_MAX = 600_000
 
 /** Runs the same topologies on Ottla Streams and Kafka Streams, against one Ottla broker. */
 export async function benchStreams(options: StreamsOptions, onRound: (round: Round) => void): Promise<void> {
-  const chosen = chooseRows(rows, options)
   const libraries = await librariesOf(options)
+  // The driver of another checkout may not know calls.
+  const hasCheckout = libraries.some(({ name }) => name.includes(' of '))
+  const chosen = chooseRows(rows, options).filter(({ work }) => work !== 'call' || !hasCheckout || options.only)
   const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
   const broker = await BrokerProcess.launch(ottla(), { settings, ...parentFolderOf(options) })
   try {
     const client = await connect({ bootstrapServers: broker.bootstrap })
     try {
       const keys = chosen.some(({ work }) => work === 'table') ? options.keys : 0
-      await writeInput(client, options.warmUpRecords + options.records, keys)
+      const calls = chosen.some(({ work }) => work === 'call') ? CALL_COUNTS.own : 0
+      await writeInput(client, options.warmUpRecords + options.records, keys, calls)
       for (let round = 0; round < options.rounds; round++) {
         for (const row of chosen) {
           for (const library of inTurn(libraries, round))
@@ -126,11 +132,11 @@ async function librariesOf(options: StreamsOptions): Promise<Library[]> {
  * Writes the input topics. The table's records have the earliest timestamps, so both libraries process them before the
  * join input.
  */
-async function writeInput(client: Client, records: number, keys: number): Promise<void> {
+async function writeInput(client: Client, records: number, keys: number, calls: number): Promise<void> {
   const producer = client.producer()
-  let timeMs = Date.now() - (HOT_KEY_COUNT + records + keys) / RECORDS_PER_MS - 1000
-  const fill = async (name: string, count: number, keyCount: number) => {
-    succeeded(await client.admin.topics.create([{ name, partitions: PARTITION_COUNT }]))
+  let timeMs = Date.now() - (HOT_KEY_COUNT + records + keys + calls) / RECORDS_PER_MS - 1000
+  const fill = async (name: string, count: number, keyCount: number, partitions = PARTITION_COUNT) => {
+    succeeded(await client.admin.topics.create([{ name, partitions }]))
     for (let first = 0; first < count; first += RECORDS_PER_SEND) {
       const recordOf = (index: number) => ({
         // A prime step visits the keys out of order.
@@ -149,6 +155,7 @@ async function writeInput(client: Client, records: number, keys: number): Promis
   await fill('table', HOT_KEY_COUNT, HOT_KEY_COUNT)
   await fill('records', records, HOT_KEY_COUNT)
   await fill('keys', keys, keys)
+  await fill('calls', calls, HOT_KEY_COUNT, 1)
 }
 
 let applicationCount = 0
@@ -171,13 +178,18 @@ async function runRow(row: Row, library: Library, stage: Stage, onRound: (round:
   succeeded(await client.admin.topics.delete(topics.map(({ name }) => name)))
 }
 
+function countRecords({ work }: Row, { name }: Library, options: StreamsOptions): [warmUp: number, measured: number] {
+  if (work === 'call') return [0, name.startsWith('kafka-streams') ? CALL_COUNTS.java : CALL_COUNTS.own]
+  return work === 'table' ? [0, options.keys] : [options.warmUpRecords, options.records]
+}
+
 /**
  * Measures one run of an application. The state directory starts empty, so a second run restores the store from its
  * changelog.
  */
 async function measure(row: Row, library: Library, applicationId: string, stage: Stage): Promise<Measures> {
   const { broker, options } = stage
-  const [warmUpCount, count] = row.work === 'table' ? [0, options.keys] : [options.warmUpRecords, options.records]
+  const [warmUpCount, count] = countRecords(row, library, options)
   const stateDir = mkdtempSync(join(broker.folder, 'state-'))
   // With Kafka's default commit interval of 30 s, a short run would never commit and would write no changelog records.
   const [guarantee, commitMs] =
