@@ -81,6 +81,7 @@ it.each([
   [{ onFailure: { deadLetterTopic: 'other' } }, 'already has the dead letter topic dead'],
   [{ onFailure: { attemps: 2 } }, 'attemps'],
   [{ http: { port: '80' } }, 'http.port: expected a number'],
+  [{ http: { port: 80, host: '0.0.0.0', stores: ['all'] } }, 'set applicationServer'],
   [{ htpp: {} }, 'http'],
 ])('rejects %o before it starts', async (options, message) => {
   const app = new KafkaStreams(concatenation(), { applicationId: 'app', deadLetterTopic: 'dead' })

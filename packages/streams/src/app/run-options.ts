@@ -1,4 +1,3 @@
-import { hostname } from 'node:os'
 import type { FailurePolicy } from '@ottla/client'
 import { StreamsError } from '../errors.ts'
 import { rejectMisspelt } from '../option-names.ts'
@@ -14,7 +13,7 @@ export interface HttpOptions extends Omit<QueryServerOptions, 'stores' | 'monito
   readonly port: number
   /** The address to listen on. Default: `127.0.0.1`. In a container, use `0.0.0.0` or `::`. */
   readonly host?: string | undefined
-  /** The stores to serve. Other instances forward queries to `applicationServer`, or else to this host or machine. */
+  /** The stores to serve. Other instances forward queries to `applicationServer`, or else to this address. */
   readonly stores?: QueryServerOptions['stores'] | undefined
 }
 
@@ -65,5 +64,10 @@ export function toServerOptions(http: HttpOptions): QueryServerOptions {
 
 function chooseAdvertised(http: HttpOptions): string {
   const { host, port } = toServerOptions(http).listener!
-  return `${ANY_ADDRESS.includes(host) ? hostname() : host.includes(':') ? `[${host}]` : host}:${port}`
+  if (ANY_ADDRESS.includes(host))
+    throw new StreamsError(
+      'config',
+      `http.host: other instances cannot forward queries to ${host}, so set applicationServer to this one's host:port`,
+    )
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }

@@ -51,7 +51,8 @@ async function startPair() {
     const app = Object.assign(new TopologyTestDriver(topology), {
       [instanceView]: () => view,
       report: () => ({ own }),
-      metrics: () => [{ group: 'g', name: 'n', tags: {}, value: 1 }],
+      health: () => ({ state: 'working' }),
+      prometheusMetrics: () => 'kafka_streams_g_n 1\n',
     })
     const server = await QueryServer.start(app, {
       listener,
