@@ -1007,6 +1007,28 @@ importers:
         specifier: 'catalog:'
         version: 7.8.2
 
+  examples/processor:
+    dependencies:
+      '@ottla/client':
+        specifier: workspace:*
+        version: link:../../packages/client
+      '@ottla/streams':
+        specifier: workspace:*
+        version: link:../../packages/streams
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+    devDependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.1.2
+        version: 7.1.2
+
   examples/queue:
     dependencies:
       '@ottla/client':

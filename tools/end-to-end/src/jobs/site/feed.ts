@@ -39,12 +39,12 @@ export class Feed {
   }
 
   /** Sends a record without waiting, and throws if an earlier one has failed. Without `row`, the job must leave it out. */
-  send(key: string, value: string | Uint8Array, row?: Row): void {
+  send(key: string, value: string | Uint8Array, row?: Row, timestampMs = Date.now() - this.ageMs): void {
     if (this.#failure !== undefined) throw this.#failure
     const flight = { sentMs: performance.now() }
     this.#inFlight.add(flight)
     void this.#producer
-      .send(this.#topic, { key, value, timestampMs: Date.now() - this.ageMs })
+      .send(this.#topic, { key, value, timestampMs })
       .then(
         () => row && this.#acknowledged.push(row),
         (error: unknown) => {

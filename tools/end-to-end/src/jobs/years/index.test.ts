@@ -14,6 +14,7 @@ const canRun = findPostgres() !== undefined && hasMinio && hasTableReaders()
 /** These events are short, and none of them limits the time that a write may take. */
 const EVENT_OF_JOB: Record<JobName, EventName> = {
   service: 'wrong-password',
+  processor: 'wrong-password',
   replica: 'rolling-deploy',
   'live-view': 'new-secret',
   archive: 'bad-record',
