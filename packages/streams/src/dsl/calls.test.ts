@@ -95,7 +95,7 @@ it('overlaps calls up to the concurrency, never those of one key, and keeps the 
     }
     const topology = build((input) =>
       input
-        .selectKey((id) => ({ id }), { key: json() })
+        .selectKey((id) => ({ id }), { key: json<{ id: string }>() })
         .call(slow, { name: 'slow', concurrency: 8 })
         .to('out'),
     )

@@ -6,7 +6,7 @@ import { TopologyTestDriver } from '../testing/topology-test-driver.ts'
 
 type Stream = KStream<string, string>
 
-function drive(steps: (input: Stream, other: Stream) => KStream<string, string | null>) {
+function drive(steps: (input: Stream, other: Stream) => { to(topic: string): void }) {
   const builder = new StreamsBuilder()
   steps(builder.stream(topic('in', text)), builder.stream(topic('other', text))).to('out')
   const driver = new TopologyTestDriver(builder.build(), { lateRecordTopic: 'late' })

@@ -7,8 +7,9 @@ import { toAppSettings } from '../settings.ts'
 const QUIET = { defaults: 'safe-v2', closeWindowsWhenQuietFor: '5s', lateRecordTopic: 'dead' } as const
 
 type Stream = KStream<string, string>
+type Output = { to(topic: string, options: { partitioner: () => number }): void }
 
-function build(steps: (input: Stream, other: Stream) => KStream<string, string | null>) {
+function build(steps: (input: Stream, other: Stream) => Output) {
   const builder = new StreamsBuilder({ defaults: text })
   const [input, other] = ['in', 'table'].map((name) => builder.stream(topic(name, text)))
   steps(input!, other!).to('out', { partitioner: () => 0 })
