@@ -79,7 +79,12 @@ export function sourceSettings(name: string, isIceberg: boolean): Properties {
 export const compactSettings = {
   // Each chunk costs the source a query of its catalog.
   source: { 'copy.record.format': 'compact', 'incremental.snapshot.chunk.size': '16384' },
-  sink: { 'consumer.override.max.poll.records': '100', 'consumer.override.metadata.max.age.ms': '1000' },
+  sink: {
+    'consumer.override.max.poll.records': '100',
+    // The other tables wait until the sink has written what it has fetched of one that is being read.
+    'consumer.override.max.partition.fetch.bytes': String(256 * 1024),
+    'consumer.override.metadata.max.age.ms': '1000',
+  },
 }
 
 function sinkSettings(name: string): Properties {
