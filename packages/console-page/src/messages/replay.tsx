@@ -80,7 +80,10 @@ export function ReplayDeadLetters({ topic }: { topic: string }) {
             <>
               <Table rows={sources} columns={columns} empty="The topic has no messages." />
               {skipped > 0 && (
-                <Problem text={`Skipping ${counted(skipped, 'dead letter')} without a copy of the message, or marked as unreplayable.`} isMild />
+                <Problem
+                  text={`Skipping ${counted(skipped, 'dead letter')} without a copy of the message, or marked as unreplayable.`}
+                  isMild
+                />
               )}
               <Field
                 label={`Target topic for all chosen messages${needsTarget ? ' (required, because some have no usable source)' : ''}`}
