@@ -30,7 +30,7 @@ const LARGE = `(SELECT string_agg(md5(n::text), '') FROM generate_series(1, 200)
 const PAIRS = [
   { from: 'PostgreSQL', to: 'PostgreSQL', plugin: postgresCdc, launch: () => startPostgres(), tags: [] },
   { from: 'PostgreSQL', to: 'SQLite', plugin: postgresCdc, launch: () => startPostgres(), tags: ['release'] },
-  { from: 'MariaDB', to: 'MariaDB', plugin: mariadbCdc, launch: () => startMariadb(BINLOG_FLAGS), tags: ['release'] },
+  { from: 'MariaDB', to: 'MariaDB', plugin: mariadbCdc, launch: () => startMariadb(BINLOG_FLAGS), tags: [] },
   { from: 'MariaDB', to: 'SQLite', plugin: mariadbCdc, launch: () => startMariadb(BINLOG_FLAGS), tags: ['release'] },
   // This server has no GTIDs.
   { from: 'MySQL', to: 'MySQL', plugin: mysqlCdc, launch: () => startMysql(BINLOG_FLAGS), tags: ['release'] },

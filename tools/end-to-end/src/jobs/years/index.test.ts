@@ -71,7 +71,7 @@ describe.skipIf(!canRun).concurrent('the example jobs', { timeout: 900_000 }, ()
   })
 
   for (const { name, cell, finding } of plantedFaults) {
-    it(`finds the planted fault ${name}`, { tags: name === 'lost-row' ? [] : ['long'] }, async ({ expect }) => {
+    it(`finds the planted fault ${name}`, async ({ expect }) => {
       expect((await runCell(name, cell, projects.get('replica')!))?.message).toMatch(finding)
     })
   }
