@@ -179,6 +179,17 @@ for (const kind of ['PostgreSQL', 'MariaDB'] as const)
         expect(scene.worker.gaps).toEqual([])
       })
 
+      it('keep an unchanged large number that is copied as a double', async () => {
+        const { start, sql } = await prepare(`CREATE TABLE t (id int PRIMARY KEY, n int, big numeric);
+          ALTER TABLE t ALTER big SET STORAGE EXTERNAL; INSERT INTO t VALUES (1, 0, ('1.5' || repeat('0', 9000) || '1')::numeric)`)
+        const settings = { 'decimal.handling.mode': 'double', 'copy.column.types': 'false' }
+        const { read, expectRows } = await start('compact', settings)
+        await expectRows('t', 1)
+        await sql('UPDATE t SET n = 1; INSERT INTO t VALUES (2, 0, 2.5)')
+        await expectRows('t', 2)
+        expect(await read('t')).toEqual(['1|1|1.5', '2|0|2.5'])
+      })
+
       it('name the row that the target rejects', async () => {
         const { start } = await prepare(NUMBERS)
         const { scene, sql } = await start('compact')

@@ -7,8 +7,11 @@ import type { Column, Dialect, SqlRow } from '../../sql/database.ts'
 import type { RowPlan } from './row-plan.ts'
 
 const PLAIN_STRING = /^io\.debezium\.data\.(Json|Uuid|Enum|EnumSet|Xml|Ltree)$/
-/** The kinds of cells that are a statement's parameter as they are. None has escapes, or a placeholder for unchanged values. */
-const PARAMETER = /^(integer|float|boolean|date|timestamp|instant)$/
+/**
+ * The kinds of cells that are a statement's parameter as they are. None has escapes, or a placeholder for unchanged values.
+ * A float can have one, because `decimal.handling.mode=double` makes it from a `numeric` of any size.
+ */
+const PARAMETER = /^(integer|boolean|date|timestamp|instant)$/
 
 const known = new WeakMap<RowPlan, CompactPlan>()
 
