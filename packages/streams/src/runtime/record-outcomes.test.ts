@@ -107,6 +107,26 @@ describe('a dead letter with the safe defaults', () => {
       expect((await scene.read('table')).at(-1)).toBe('ac')
     }))
 
+  it('is written if a result is rejected while a later record is read ahead', () =>
+    Scene.run(async (scene) => {
+      const topology = build((input) =>
+        input
+          .peek((value) => (value === 'b' ? scene.world.sleep(200) : undefined))
+          .call((value) => (value === 'a' ? value.repeat(5000) : scene.world.sleep(2000).then(() => value)), {
+            name: 'call',
+          })
+          .to('small'),
+      )
+      await scene.client.admin.topics.create([
+        { name: 'small', partitions: 1, configs: { 'max.message.bytes': '1000' } },
+      ])
+      await scene.start('one', topology, { ...SAFE, productionExceptionHandler: logAndContinue })
+      await scene.write('in', 'a')
+      await scene.write('in', 'b')
+      await scene.expectRecords('small', ['b'])
+      expect(await scene.read('dead')).toEqual(['a'])
+    }))
+
   it('has reached no stream of its topic if one of them cannot read it', () =>
     Scene.run(async (scene) => {
       const topology = build((input, builder) => {

@@ -109,7 +109,8 @@ export class RecordOutcomes {
     // A bug is not the fault of the record, and may have left the stores wrong.
     if (error instanceof AssertionError) throw error
     const isOutage = isAsynchronous && this.canWait && this.#classify(error).kind === 'outage'
-    if (this.ahead !== undefined) {
+    // A rejection arrives at any time, and is about an earlier record, which the next commit would cover.
+    if (this.ahead !== undefined && failure.kind !== 'production') {
       if (isOutage) this.ahead.outage = { error }
       else this.ahead.failures.push(() => this.fail(handler, failure))
       return
