@@ -15,8 +15,15 @@ export class Punctuations {
     return this.#waiting.size
   }
 
-  add(schedule: Schedule, firstDue: number, run: Punctuation['run']): Cancellable {
+  /** `onAdded` may change the first time. */
+  add(
+    schedule: Schedule,
+    firstDue: number,
+    run: Punctuation['run'],
+    onAdded?: (punctuation: Punctuation) => void,
+  ): Cancellable {
     const punctuation = { due: firstDue, every: schedule.every, run }
+    onAdded?.(punctuation)
     this.#waiting.add(punctuation)
     return { cancel: () => this.#waiting.delete(punctuation) }
   }

@@ -6,6 +6,7 @@ import {
   keyValueStore,
   logAndContinue,
   operator,
+  StreamRecord,
   StreamsBuilder,
   TimeWindows,
   type Topology,
@@ -126,6 +127,35 @@ describe('a dead letter with the safe defaults', () => {
       await scene.expectRecords('small', ['b'])
       expect(await scene.read('dead')).toEqual(['a'])
     }))
+
+  it.each([
+    ['postpone', {}, 3],
+    ['repeat', { startAt: 0 }, 4],
+  ])('does not %s a punctuation by its rollback', (_, start, countMax) =>
+    Scene.run(async (scene) => {
+      const ticking = () =>
+        operator<string, string, string, string>((context) => {
+          context.schedule({ every: 20_000, by: 'wallClock', ...start }, (nowMs) =>
+            context.forward(new StreamRecord('k', 'tick', nowMs)),
+          )
+          return () => {}
+        })
+      const topology = build((input) => {
+        input.process(ticking).to('table')
+        input.to('out')
+        input.foreach(rejecting(new Set(['bad'])))
+      })
+      await scene.start('one', topology, SAFE)
+      for (let count = 0; count < 10; count++) {
+        await scene.world.sleep(5000)
+        await scene.write('in', 'bad')
+      }
+      await scene.expectRecords('dead', Array(10).fill('bad'))
+      const { length } = await scene.read('table')
+      expect(length).toBeGreaterThanOrEqual(2)
+      expect(length).toBeLessThanOrEqual(countMax)
+    }),
+  )
 
   it('has reached no stream of its topic if one of them cannot read it', () =>
     Scene.run(async (scene) => {

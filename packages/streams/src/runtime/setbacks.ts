@@ -1,6 +1,7 @@
 import { backoffAfter, messageOf, OUTAGE_BACKOFF } from '@ottla/platform'
 import type { RecordMetadata } from '../record.ts'
 import type { RecordToWrite } from './bare-records.ts'
+import type { Punctuation } from './punctuations.ts'
 
 /** Makes the thread discard its uncommitted work and repeat it. `Setbacks` has what must go differently then. */
 export class Rollback extends Error {
@@ -27,6 +28,12 @@ export interface TaskWait {
   retryAtMs: number | undefined
 }
 
+interface KeptSchedule {
+  /** Undefined from a `Rollback` until the task has started again. */
+  punctuation: Punctuation | undefined
+  committedDue: number
+}
+
 /** What a thread has learnt from failures. Unlike its tasks, this survives a rollback. */
 export class Setbacks {
   /** By task id. */
@@ -37,6 +44,16 @@ export class Setbacks {
   readonly #skips = new Map<string, Skip>()
   /** The positions of those whose dead letters are in the open transaction. */
   readonly #written = new Set<string>()
+  /** By task id, and then by a key that is the same at each start of the task. */
+  readonly #schedules = new Map<string, Map<string, KeptSchedule>>()
+
+  /** Continues a punctuation after a `Rollback`. Otherwise each bad record would postpone it, or run it once more. */
+  keepSchedule(taskId: string, key: string, punctuation: Punctuation): void {
+    const schedules = this.#schedules.get(taskId) ?? new Map<string, KeptSchedule>()
+    const kept = schedules.get(key)
+    if (kept !== undefined && kept.punctuation === undefined) punctuation.due = kept.committedDue
+    this.#schedules.set(taskId, schedules.set(key, { punctuation, committedDue: punctuation.due }))
+  }
 
   skipNextTime(record: RecordMetadata, skip: Skip): void {
     this.#skips.set(positionOf(record), skip)
@@ -74,19 +91,25 @@ export class Setbacks {
   markCommitted(hasResumed: (taskId: string) => boolean = () => true): void {
     for (const position of this.#written) this.#skips.delete(position)
     this.#written.clear()
+    for (const schedules of this.#schedules.values())
+      for (const kept of schedules.values()) kept.committedDue = kept.punctuation?.due ?? kept.committedDue
     for (const [taskId, { retryAtMs }] of this.waits)
       if (retryAtMs === undefined && hasResumed(taskId)) this.waits.delete(taskId)
   }
 
-  markRolledBack(): void {
+  markRolledBack(cause: unknown): void {
     this.#written.clear()
+    // After any other failure, the outcome of the last commit may be unknown.
+    if (!(cause instanceof Rollback)) this.#schedules.clear()
+    for (const schedules of this.#schedules.values())
+      for (const kept of schedules.values()) kept.punctuation = undefined
   }
 
   /** Forgets the failures of tasks that may have had another owner. If a record still fails, it is found again. */
   keepOnly(isOwned: (taskId: string) => boolean): void {
     this.#skips.clear()
     this.#written.clear()
-    for (const byTask of [this.waits, this.deadLetterRuns])
+    for (const byTask of [this.waits, this.deadLetterRuns, this.#schedules])
       for (const taskId of byTask.keys()) if (!isOwned(taskId)) byTask.delete(taskId)
   }
 }

@@ -20,7 +20,7 @@ import { EventTime, type InputTimes } from './event-time.ts'
 import { LiveRecord } from './live-record.ts'
 import { retryDuringOutage } from './outages.ts'
 import { ProcessorStep } from './processor-step.ts'
-import { Punctuations } from './punctuations.ts'
+import { type Punctuation, Punctuations } from './punctuations.ts'
 import { RecordOutcomes } from './record-outcomes.ts'
 import { Rollback } from './setbacks.ts'
 import { fail, logAndContinue, type TaskSettings } from './settings.ts'
@@ -91,6 +91,8 @@ export class Task implements StoreContext, TaskWork {
   /** The context of an update that was delayed in a cache or buffer. It applies while `#source` is undefined. */
   #delayed: RecordContext | undefined
   #newestLoggedMs = -1
+  /** The number of punctuations that `init` has scheduled. It is set only while the processors are initialized. */
+  #initScheduleCount: number | undefined
   #sourceBytes: RecordContext['sourceBytes']
   readonly #waitingFor: Promise<void>[] = []
 
@@ -144,10 +146,12 @@ export class Task implements StoreContext, TaskWork {
   start(): void {
     this.mayHaveWritten = true
     for (const node of this.#nodes) this.#addStep(node)
+    this.#initScheduleCount = 0
     for (const step of this.#steps.values()) {
       step.init()
       for (const store of step.stores.values()) if (store instanceof SerdeTimerStore) this.#addTimers(step, store)
     }
+    this.#initScheduleCount = undefined
     const sources = this.#sources.map(({ step }) => step)
     if ([...this.steps].some(({ callSpec }) => callSpec !== undefined)) this.calls = new ReadAhead(this, sources)
   }
@@ -343,9 +347,15 @@ export class Task implements StoreContext, TaskWork {
       this.punctuationCount++
       return this.#runWithoutRecord(step, timestamp, () => punctuate(timestamp))
     }
+    // Only a punctuation from `init` is certain to be scheduled again after a rollback.
+    const keep = (punctuation: Punctuation) => {
+      if (this.#initScheduleCount === undefined) return
+      const key = [step, schedule.by, schedule.every, this.#initScheduleCount++].join()
+      this.host.setbacks?.keepSchedule(this.id, key, punctuation)
+    }
     return schedule.by === 'streamTime'
-      ? this.#byStreamTime.add(schedule, schedule.startAt ?? 0, run)
-      : this.#byWallClock.add(schedule, schedule.startAt ?? this.host.now() + schedule.every, run)
+      ? this.#byStreamTime.add(schedule, schedule.startAt ?? 0, run, keep)
+      : this.#byWallClock.add(schedule, schedule.startAt ?? this.host.now() + schedule.every, run, keep)
   }
 
   failed(step: string, error: unknown, isAsynchronous = false): void {

@@ -312,6 +312,7 @@ export class TopologyTestDriver extends Queryable {
   /** Processes a record in a transaction of its own. */
   async #processUndoably(record: RecordToProcess): Promise<void> {
     await this.#task.flush()
+    this.#setbacks.markCommitted()
     const committed = { streamTime: this.#task.streamTime, processorMetadata: new Map(this.#task.processorMetadata) }
     const writes: RecordToWrite[] = []
     this.#undoable = writes
@@ -320,6 +321,7 @@ export class TopologyTestDriver extends Queryable {
     } catch (error) {
       if (!(error instanceof Rollback)) throw error
       writes.length = 0
+      this.#setbacks.markRolledBack(error)
       await this.#replaceTask(committed)
       await this.#task.process(record)
       this.#setbacks.markCommitted()

@@ -326,7 +326,7 @@ export class StreamThread {
    */
   async #rollBack(error: unknown): Promise<void> {
     this.#instance.logger.warn({ thread: this.name, error }, 'rolling the active tasks back to their last commit')
-    this.#parts.output.setbacks.markRolledBack()
+    this.#parts.output.setbacks.markRolledBack(error)
     await this.tasks.rollBack()
     await this.#discardOutput()
   }
