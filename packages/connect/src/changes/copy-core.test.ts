@@ -163,3 +163,28 @@ it('lets the changes of other tables overtake the reads of many tables, and then
     Array.from({ length: 30 }, (_, n) => [2 * n + 1]),
   )
 })
+
+it("gets the records of a waiting topic's other partitions again", async () => {
+  const base = testContext()
+  const paused = new Set<number>()
+  const positions = new Map<number, number>()
+  const core = new CopyCore({
+    ...base,
+    pause: (some) => some.forEach(({ partition }) => void paused.add(partition)),
+    resume: (some) => some.forEach(({ partition }) => void paused.delete(partition)),
+    seek: (some) => some.forEach(({ partition, offset }) => void positions.set(partition, offset)),
+  })
+  const { tables, writer } = createTarget()
+  const records = events('table:users c:users c:users c:users').map((record) => ({
+    ...record,
+    originalPartition: record.offset % 2,
+  }))
+  const locked = { ...writer, replace: () => Promise.reject(new TableBlockedError('it is locked', { isBrief: true })) }
+  await core.write(records, locked)
+  expect([...paused]).toEqual([0, 1])
+  base.time.ms += 10_000
+  core.waiting.retryDue()
+  const again = records.filter(({ originalPartition, offset }) => offset >= positions.get(originalPartition)!)
+  await core.write(again, writer)
+  expect([tables.get('users'), paused.size]).toEqual([[1, 2, 3], 0])
+})

@@ -124,7 +124,7 @@ export class CopyCore {
     let changingMs = 0
     while (stack.length > 0) {
       const record = stack.pop()!
-      if (this.#settled.has(record) || this.waiting.covers(record)) continue
+      if (this.#settled.has(record) || this.waiting.leave(record)) continue
       const isBoundary = writer.replace !== undefined && changesTable(record)
       if (isBoundary) {
         await writer.flush()

@@ -1,6 +1,6 @@
 import type { PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
-import { positionOf } from './held-offsets.ts'
+import { isSamePartition, positionOf } from './held-offsets.ts'
 import { stopNoteOf } from './stopped-topics.ts'
 import type { TableBlockedError } from './table-mismatch.ts'
 import { TableWaits } from './table-waits.ts'
@@ -13,9 +13,12 @@ const TURNS_MAX = 8
 export class WaitingTopics {
   readonly status: TableWaits
   readonly #context: SinkContext
-  readonly #paused = new Map<string, { readonly position: PartitionOffset; readonly isDue: () => boolean }>()
+  /** Tells for each topic whether it is time for another attempt. */
+  readonly #paused = new Map<string, () => boolean>()
   /** The topics that only wait for their turn, the oldest first. */
-  readonly #postponed = new Map<string, PartitionOffset>()
+  readonly #postponed = new Set<string>()
+  /** Where the partitions of both kinds of topic continue. */
+  readonly #positions = new Map<string, PartitionOffset[]>()
 
   constructor(context: SinkContext) {
     this.#context = context
@@ -23,26 +26,29 @@ export class WaitingTopics {
   }
 
   covers({ originalTopic }: Pick<SinkRecord, 'originalTopic'>): boolean {
-    return this.#paused.has(originalTopic) || this.#postponed.has(originalTopic)
+    return this.#positions.has(originalTopic)
+  }
+
+  /** Returns whether the record's topic waits. If so, the record is delivered again, whichever partition it is from. */
+  leave(record: SinkRecord): boolean {
+    if (!this.covers(record)) return false
+    this.#hold(record)
+    return true
   }
 
   /** Leaves a record and the rest of its topic to a later batch. */
   postpone(record: SinkRecord): void {
-    const position = positionOf(record)
-    this.#context.pause([position])
-    this.#context.seek([position])
-    this.#postponed.set(position.topic, position)
+    this.#hold(record)
+    this.#postponed.add(record.originalTopic)
   }
 
   async wait(record: SinkRecord, { message, isBrief, isOver }: TableBlockedError): Promise<void> {
     const context = this.#context
-    const position = positionOf(record)
-    const { topic, offset } = position
-    context.pause([position])
-    context.seek([position])
+    const { topic, offset } = positionOf(record)
+    this.#hold(record)
     const { clock } = context.platform
     const retryAtMs = clock.monotonicMs() + RETRY_MS
-    this.#paused.set(topic, { position, isDue: isOver ?? (() => clock.monotonicMs() >= retryAtMs) })
+    this.#paused.set(topic, isOver ?? (() => clock.monotonicMs() >= retryAtMs))
     // A lasting obstacle is a gap, and a change with `isOver` is the sink's own work.
     if (isBrief && isOver === undefined) this.status.add(topic, `the table of ${topic} waits: ${message}`)
     else this.status.end(topic)
@@ -71,22 +77,32 @@ export class WaitingTopics {
     for (const topic of this.status.tables)
       if (!this.covers({ originalTopic: topic }) && batch.some(({ originalTopic }) => originalTopic === topic))
         this.status.end(topic)
-    for (const [topic, { position, isDue }] of this.#paused) {
-      if (!isDue()) continue
-      this.#paused.delete(topic)
-      this.#context.resume([position])
-    }
-    for (const [topic, position] of [...this.#postponed].slice(0, TURNS_MAX)) {
-      this.#postponed.delete(topic)
-      this.#context.resume([position])
-    }
+    for (const [topic, isDue] of this.#paused) if (isDue()) this.#resume(topic)
+    for (const topic of [...this.#postponed].slice(0, TURNS_MAX)) this.#resume(topic)
   }
 
   release(partitions: readonly TopicPartition[]): void {
     for (const { topic } of partitions) {
-      this.#paused.delete(topic)
-      this.#postponed.delete(topic)
+      this.#resume(topic, partitions)
       this.status.end(topic)
     }
+  }
+
+  #hold(record: SinkRecord): void {
+    const position = positionOf(record)
+    const held = this.#positions.get(position.topic) ?? []
+    if (held.some((one) => isSamePartition(one, position))) return
+    this.#context.pause([position])
+    this.#context.seek([position])
+    this.#positions.set(position.topic, [...held, position])
+  }
+
+  #resume(topic: string, released: readonly TopicPartition[] = []): void {
+    const held = this.#positions.get(topic) ?? []
+    const kept = held.filter((one) => !released.some((other) => isSamePartition(one, other)))
+    if (kept.length > 0) this.#context.resume(kept)
+    this.#positions.delete(topic)
+    this.#paused.delete(topic)
+    this.#postponed.delete(topic)
   }
 }
