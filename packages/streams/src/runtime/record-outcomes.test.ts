@@ -281,6 +281,25 @@ describe('an asynchronous function with the safe defaults', () => {
     }),
   )
 
+  it('does not lose the writes to a store without a changelog by a rollback for an outage', () =>
+    Scene.run(async (scene) => {
+      const failing = new Set(['b'])
+      const lookUp = async (value: string) => {
+        if (failing.delete(value)) throw refused()
+        return value
+      }
+      await scene.start(
+        'one',
+        build((input) => dropRepeats(input, false).mapValues(lookUp).to('out')),
+        SAFE,
+      )
+      await scene.write('in', 'a')
+      await scene.expectRecords('out', ['a'])
+      await scene.write('in', ...'bac')
+      await scene.expectRecords('out', [...'ac'])
+      expect(await scene.readRecords('dead')).toMatchObject([{ headers: { [UNREPLAYABLE]: expect.any(String) } }])
+    }))
+
   it('waits for an outage behind a cache', () =>
     Scene.run(async (scene) => {
       const endMs = scene.world.nowMs + 20_000

@@ -108,16 +108,19 @@ export class RecordOutcomes {
     const { source, error } = failure
     // A bug is not the fault of the record, and may have left the stores wrong.
     if (error instanceof AssertionError) throw error
-    const isOutage = isAsynchronous && this.canWait && this.#classify(error).kind === 'outage'
+    const isCurrent = source !== undefined && source === this.#record
+    // A retry after an effect needs a rollback, which a store without a changelog would not survive.
+    const needsRollback = this.ahead === undefined && (this.hasEffects || !isCurrent)
+    const canRetry = isAsynchronous && !(needsRollback && this.#task.host.hasUnloggedStore)
+    const isOutage = canRetry && this.canWait && this.#classify(error).kind === 'outage'
     // A rejection arrives at any time, and is about an earlier record, which the next commit would cover.
     if (this.ahead !== undefined && failure.kind !== 'production') {
       if (isOutage) this.ahead.outage = { error }
       else this.ahead.failures.push(() => this.fail(handler, failure))
       return
     }
-    const isCurrent = source !== undefined && source === this.#record
     if (isCurrent && this.#verdict !== undefined) return
-    const verdict: Verdict = isOutage ? { kind: 'wait', error } : this.#judge(handler, failure, isAsynchronous)
+    const verdict: Verdict = isOutage ? { kind: 'wait', error } : this.#judge(handler, failure, canRetry)
     if (verdict.kind === 'skip' && !this.#isolates(verdict.skip)) this.skip(verdict.skip)
     else if (isCurrent) this.#verdict = verdict
     else if (verdict.kind === 'wait') this.beginWait(verdict.error, true)
@@ -212,12 +215,12 @@ export class RecordOutcomes {
     return this.#task.settings.failedRecordEffects === 'discard' && letters.length > 0
   }
 
-  #judge(handler: FailureHandler, failure: Failure, isAsynchronous: boolean): Verdict {
+  #judge(handler: FailureHandler, failure: Failure, canRetry: boolean): Verdict {
     const { id, host, settings } = this.#task
     const skip = decideFailure(this.#task, handler, failure)
     const runs = host.setbacks?.deadLetterRuns
     const limit = settings.consecutiveDeadLettersMax
-    if (!isAsynchronous || limit === undefined || runs === undefined || skip.letters.length === 0)
+    if (!canRetry || limit === undefined || runs === undefined || skip.letters.length === 0)
       return { kind: 'skip', skip }
     const count = runs.get(id) ?? 0
     if (count < limit) {

@@ -72,6 +72,8 @@ export interface TaskHost extends StoreHost {
   readonly setbacks?: Setbacks
   /** True if a `Rollback` takes back all uncommitted results and writes to stores, and nothing else. */
   readonly canUndo?: boolean
+  /** True if a `Rollback` would also take committed writes from a store, because it has no changelog. */
+  readonly hasUnloggedStore?: boolean
   /** Backs off during a serde outage and returns the delay. Returns undefined if the task must give up. */
   waitForRetry?(waitedMs: number, error: unknown, failureCount: number): Promise<number | undefined>
   /** Logs a warning, such as for a dropped or skipped record. */

@@ -27,6 +27,9 @@ export function instanceHost(
     const options = { allowAutoTopicCreation: true, timeoutMs: settings.consumer.defaultApiTimeoutMs }
     return (await client.cluster.topic(topic, options)).partitions.length
   }
+  const hasUnloggedStore = [...topology.stores.values()].some(
+    ({ builder, sourceTopic }) => !(builder.changelog ?? sourceTopic),
+  )
   const waitForRetry = async (waitedMs: number, error: unknown, failureCount: number) => {
     if (isInterrupted()) return undefined
     if (waitedMs >= settings.taskTimeoutMs) {
@@ -45,10 +48,8 @@ export function instanceHost(
     writesOwnTimes: settings.eventTimeHeader !== 'none',
     reportDeadLetter: (error) => watch.onForwarded({ error }, true),
     outages: new Map(),
-    // A rollback would also take committed writes from a store without a changelog.
-    canUndo:
-      settings.isExactlyOnce &&
-      [...topology.stores.values()].every(({ builder, sourceTopic }) => builder.changelog ?? sourceTopic),
+    canUndo: settings.isExactlyOnce && !hasUnloggedStore,
+    hasUnloggedStore,
     applicationId: settings.applicationId,
     cacheMaxBytes: settings.task.cacheMaxBytes,
     persistentRows: (name) => state!.persistentRows(name),
