@@ -277,3 +277,18 @@ it('sets many consecutive bad records aside if good ones follow', () => {
   const log = listOrders(100, (id) => ({ fault: id < 80 ? 'unknown' : undefined }))
   expect(new Model(log, {}).runUntil(10_000).dead.size).toBe(80)
 })
+
+describe.each<Shape>([{}, { batchSize: 500 }, { by: 'key', concurrency: 16 }])('with %j', (shape) => {
+  it.each([2, 3])('waits for the outage of a service that one record in %i needs', (every) => {
+    const service: Service = (orders, nowMs) =>
+      nowMs < 9 * MINUTE && orders.some(({ id }) => id % every === 0) ? 'unknown' : undefined
+    const log = listOrders(400, (id) => ({ arrivalMs: id * 250 }))
+    expect(new Model(log, shape, service).runUntil(11 * MINUTE).stored.size).toBe(400)
+  })
+
+  it('sets a bad record aside soon after an unreliable service has recovered', () => {
+    const service: Service = ([order], nowMs) => (order!.id === 11 && nowMs < 6_500 ? 'unknown' : undefined)
+    const log = listOrders(200, (id) => ({ arrivalMs: id * 400, fault: id === 13 ? 'unknown' : undefined }))
+    expect([...new Model(log, shape, service).runUntil(22_000).dead.keys()]).toEqual([log[13]])
+  })
+})

@@ -232,7 +232,8 @@ export class CallSchedule<Item> {
   }
 
   listObstacles(): Obstacle<Item>[] {
-    const held = [...this.#evidence.suspects].filter((suspect) => this.#evidence.lacksWitness(suspect))
+    const { suspects, isCrowded } = this.#evidence
+    const held = [...suspects].filter((suspect) => isCrowded || this.#evidence.lacksWitness(suspect))
     return [...this.#calls.flatMap(({ obstacle }) => obstacle ?? []), ...held.map(({ item }) => item.obstacle)]
   }
 

@@ -10,6 +10,10 @@ const PASSED_MAX = 1_000_000
 
 /** If good records spend n attempts on average, one in ten million spends about this many times n. */
 const ATTEMPTS_PER_FALSE_ONE = 16
+/** An unreliable service counts as reliable again after this many consecutive successes of new records. */
+const SUCCESSES_FOR_TRUST = 20
+/** This many held records suggest the outage of a service that only some records need, while new ones keep failing. */
+const CROWD_MIN = 4
 
 /** A record that has failed alone with an unknown error. Only `Evidence` changes its fields. */
 export interface Suspect<Item> {
@@ -50,6 +54,7 @@ export class Evidence<Item> {
   /** The same for a held record. That shows an unreliable service, so it counts only until the next failure. */
   #acquittalTick = 0
   #hasFailureWaited = false
+  #successStreak = 0
   #probeCount = 0
   #probeAtMs = 0
   #uncomparedSinceMs = Number.POSITIVE_INFINITY
@@ -80,6 +85,11 @@ export class Evidence<Item> {
     return false
   }
 
+  /** Whether so many records are held that the successes of the others prove nothing. */
+  get isCrowded(): boolean {
+    return this.#suspects.size >= CROWD_MIN && this.#successStreak < SUCCESSES_FOR_TRUST
+  }
+
   /** Whether only the success of another record can say more about this one. */
   lacksWitness(suspect: Suspect<Item>): boolean {
     return suspect.attemptCount < suspect.attemptsNeeded && !this.#hasWitness(suspect)
@@ -102,6 +112,7 @@ export class Evidence<Item> {
       failedTick: 0,
       retry: undefined,
     }
+    this.#successStreak = 0
     this.#noteFailure(suspect, call)
     return suspect
   }
@@ -149,7 +160,11 @@ export class Evidence<Item> {
       this.#probeCount = 0
       this.#uncomparedSinceMs = Number.POSITIVE_INFINITY
     }
-    if (acquitted === undefined) return isWitness
+    if (acquitted === undefined) {
+      if (isWitness) this.#extendStreak(itemCount)
+      return isWitness
+    }
+    this.#successStreak = 0
     this.forget(acquitted)
     // A good record has failed this often, so the others must fail much more often to count as bad.
     const attemptsNeeded = this.#attempts + ATTEMPTS_PER_FALSE_ONE * acquitted.attemptCount
@@ -168,7 +183,8 @@ export class Evidence<Item> {
     // Comparisons can follow each other within microseconds, so the record also gets the backoffs of its attempts.
     suspect.backoffCount += 1
     suspect.dueMs = call.endMs + backoffOfAttempt(suspect.backoffCount, this.#backoffMs)
-    return suspect.backoffCount >= this.#attempts ? 'bad' : 'undecided'
+    if (suspect.backoffCount < this.#attempts) return 'undecided'
+    return call.startMs >= suspect.sinceMs + UNCOMPARED_MS_MAX || !this.isCrowded ? 'bad' : 'undecided'
   }
 
   /** Begins the ten minutes again at the next failure. */
@@ -202,6 +218,14 @@ export class Evidence<Item> {
     this.#hasFailureWaited ||= hasWaited
     this.#uncomparedSinceMs = Math.min(this.#uncomparedSinceMs, endMs)
     if (this.#probeCount === 0) this.#delayProbe(endMs)
+  }
+
+  #extendStreak(count: number): void {
+    if (this.#successStreak >= SUCCESSES_FOR_TRUST) return
+    this.#successStreak += count
+    if (this.#successStreak < SUCCESSES_FOR_TRUST) return
+    for (const suspect of this.#suspects)
+      suspect.attemptsNeeded = Math.min(suspect.attemptsNeeded, suspect.attemptCount + this.#attempts)
   }
 
   #delayProbe(nowMs: number): void {
