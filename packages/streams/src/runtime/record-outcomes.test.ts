@@ -143,7 +143,7 @@ describe('a dead letter with the safe defaults', () => {
       const topology = build((input) => {
         input.process(ticking).to('table')
         input.to('out')
-        input.foreach(rejecting(new Set(['bad'])))
+        input.foreach((value) => void rejecting(new Set(['bad']))(value))
       })
       await scene.start('one', topology, SAFE)
       for (let count = 0; count < 10; count++) {

@@ -37,6 +37,7 @@ function track() {
   const sample = (atMs: number, sources: Progress[], repartition: Progress = [0, 0]) =>
     tracker.update({
       atMs,
+      wallMs: atMs,
       inputsOf: (lineage) =>
         planner.sources.of(lineage, new Map()).flatMap((topic) =>
           (topic === R ? [repartition] : sources).map(
