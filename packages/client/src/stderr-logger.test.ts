@@ -25,3 +25,13 @@ it('prints the message of an error without its toJSON or URL passwords', () => {
   expect(line).toContain('cannot reach https://')
   expect(line).not.toContain('secret')
 })
+
+it('limits the repeats of each group separately', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined)
+  const logger = createStderrLogger({ monotonicMs: () => 0 } as Clock)
+  for (const groupId of ['billing', 'mails', 'billing']) logger.warn({ groupId }, 'failed')
+  expect(warn.mock.calls.flat()).toEqual([
+    '@ottla/client: failed groupId="billing"',
+    '@ottla/client: failed groupId="mails"',
+  ])
+})

@@ -1,10 +1,19 @@
-import { type Clock, type LogFields, type Logger, maskUrlPasswords, rateLimited } from '@ottla/platform'
+import {
+  type Clock,
+  defineLogger,
+  type LogFields,
+  type Logger,
+  type LogLevel,
+  maskUrlPasswords,
+  rateLimited,
+} from '@ottla/platform'
 import { printLine } from '@ottla/platform/node'
 import { completeLogger } from './client-logger.ts'
 import { describeFailure } from './describe-failure.ts'
 
 /** Limits repeats, because an outage makes every partition and every retry log the same message. */
 const REPEAT_INTERVAL_MS = 10_000
+const GROUPS_MAX = 1_000
 
 /** The default logger of `connect`: one line on stderr for each warning or error. */
 export function createStderrLogger(clock: Clock): Logger {
@@ -13,7 +22,18 @@ export function createStderrLogger(clock: Clock): Logger {
   const ignore = () => undefined
   const logger = completeLogger({ error: print('error'), warn: print('warn'), info: ignore, debug: ignore })
   const isEnabled = (level: string) => level === 'warn' || level === 'error'
-  return rateLimited({ ...logger, isEnabled }, clock, REPEAT_INTERVAL_MS)
+  // One group's failures must not hide those of another.
+  const byGroup = new Map<unknown, Logger>()
+  const write = (level: LogLevel, fields: LogFields, message: string) => {
+    let limited = byGroup.get(fields.groupId)
+    if (limited === undefined) {
+      if (byGroup.size >= GROUPS_MAX) byGroup.clear()
+      limited = rateLimited({ ...logger, isEnabled }, clock, REPEAT_INTERVAL_MS)
+      byGroup.set(fields.groupId, limited)
+    }
+    limited[level](fields, message)
+  }
+  return defineLogger({ write, isEnabled })
 }
 
 function formatLine(message: string, fields: LogFields): string {
