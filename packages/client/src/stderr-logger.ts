@@ -5,6 +5,7 @@ import {
   type Logger,
   type LogLevel,
   maskUrlPasswords,
+  RecentMap,
   rateLimited,
 } from '@ottla/platform'
 import { printLine } from '@ottla/platform/node'
@@ -23,14 +24,13 @@ export function createStderrLogger(clock: Clock): Logger {
   const logger = completeLogger({ error: print('error'), warn: print('warn'), info: ignore, debug: ignore })
   const isEnabled = (level: string) => level === 'warn' || level === 'error'
   // One group's failures must not hide those of another.
-  const byGroup = new Map<unknown, Logger>()
+  const byGroup = new RecentMap<Logger>({ sizeMax: GROUPS_MAX, idleMsMax: Number.POSITIVE_INFINITY })
   const write = (level: LogLevel, fields: LogFields, message: string) => {
-    let limited = byGroup.get(fields.groupId)
-    if (limited === undefined) {
-      if (byGroup.size >= GROUPS_MAX) byGroup.clear()
-      limited = rateLimited({ ...logger, isEnabled }, clock, REPEAT_INTERVAL_MS)
-      byGroup.set(fields.groupId, limited)
-    }
+    const group = String(fields.groupId)
+    const nowMs = clock.monotonicMs()
+    const limited =
+      byGroup.get(group, nowMs) ??
+      byGroup.set(group, rateLimited({ ...logger, isEnabled }, clock, REPEAT_INTERVAL_MS), nowMs)
     limited[level](fields, message)
   }
   return defineLogger({ write, isEnabled })
