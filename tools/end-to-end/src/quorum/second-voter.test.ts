@@ -1,5 +1,4 @@
 // @module-tag end-to-end
-// @module-tag long
 import { rmSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { join } from 'node:path'

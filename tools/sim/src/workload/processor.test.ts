@@ -3,4 +3,4 @@ import { describe } from 'vitest'
 import { processorWorkload } from './processor.ts'
 import { itRunsSeeds } from './seed-tests.ts'
 
-describe('processor', { tags: 'long' }, () => itRunsSeeds(processorWorkload, 1, 4, ['dead-letter-rolls-back']))
+describe('processor', () => itRunsSeeds(processorWorkload, 1, 4, ['dead-letter-rolls-back']))
