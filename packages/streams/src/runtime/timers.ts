@@ -41,8 +41,14 @@ export class Timers {
     return this.#findDue(nowMs) !== undefined
   }
 
+  /** Records do not wait for these timers. A run grows with the timers that they have added, so that a store shrinks faster than it grows. */
   fireByWallClock(nowMs: number): MaybePromise<void> {
-    return this.#fire(nowMs, RUN_LENGTH_MAX)
+    let countMax = RUN_LENGTH_MAX
+    for (const { store, clock } of this.#sources) {
+      if (clock === undefined) countMax += store.addedCount
+      store.addedCount = 0
+    }
+    return this.#fire(nowMs, countMax)
   }
 
   /** The watermark may keep a timer's clock behind `streamTime`. */

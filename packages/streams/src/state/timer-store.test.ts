@@ -1,9 +1,20 @@
 import { string, topic } from '@ottla/client'
 import fc from 'fast-check'
 import { expect, it } from 'vitest'
-import { type Processor, type ProcessorContext, StreamRecord, type TimerStore, Topology, timerStore } from '../index.ts'
+import {
+  type KeyValueStore,
+  keyValueStore,
+  type Processor,
+  type ProcessorContext,
+  type StoreBuilder,
+  StreamRecord,
+  type TimerStore,
+  Topology,
+  timerStore,
+} from '../index.ts'
 import { Scene, text } from '../testing/scene.ts'
 import { TopologyTestDriver } from '../testing/topology-test-driver.ts'
+import { timerStoreWithLayout } from './timer-store.ts'
 
 type By = 'streamTime' | 'wallClock'
 
@@ -108,4 +119,44 @@ it('fires all overdue timers before the next record, although that takes several
     await scene.start('one', topologyOf('streamTime'))
     await scene.until(async () => (await scene.read('out')).length === 2500)
     expect((await scene.read('out')).at(-1)).toBe('k999@50')
+  }))
+
+it('takes over the entries of a key-value store that has its layout, and follows a changed delay', () =>
+  Scene.run(async (scene) => {
+    const start = (store: StoreBuilder) => {
+      let context: ProcessorContext<string, string>
+      const make = (): Processor<string, string, string, string> => ({
+        init(given) {
+          context = given
+        },
+        process: ({ key, value }) => context.getStateStore<KeyValueStore<string, string>>('times').put(key, value),
+        onTimer: ({ key, atMs }) => context.forward(new StreamRecord(key, String(atMs), atMs)),
+      })
+      const topology = new Topology(text)
+        .addSource('in', { topics: 'in' })
+        .addProcessor('expire', make, { parents: ['in'], stores: [store] })
+        .addSink('out', 'out', { parents: ['expire'] })
+      return scene.start('one', topology, { defaults: 'safe-v1' })
+    }
+    const timers = (delayMs: number) =>
+      timerStoreWithLayout(
+        'times',
+        { key: string(), by: 'wallClock' },
+        {
+          delayMs,
+          toRow: (timeMs) => Buffer.from(String(timeMs)),
+          timeOf: (row) => Number(Buffer.from(row).toString()),
+          valueIn: () => null,
+        },
+      )
+    const updatedMs = Math.ceil(scene.client.clock.now())
+    await scene.write('in', String(updatedMs))
+    // Each of these leaves its local files to the next one.
+    for (const store of [keyValueStore('times', text), timers(3_600_000)]) {
+      const app = await start(store)
+      await scene.world.sleep(3000)
+      await app.close()
+    }
+    await start(timers(50_000))
+    await scene.expectRecords('out', [String(updatedMs + 50_000)])
   }))

@@ -67,6 +67,15 @@ export function timerStore<K, V = never>(
   name: string,
   options: TimerStoreOptions<K, V>,
 ): StoreBuilder<TimerStore<K, V>> {
+  return timerStoreWithLayout(name, options, defaultLayout)
+}
+
+/** Like `timerStore`, for a changelog that has its own format. */
+export function timerStoreWithLayout<K, V = never>(
+  name: string,
+  options: TimerStoreOptions<K, V>,
+  layout: TimerLayout,
+): StoreBuilder<SerdeTimerStore<K, V>> {
   rejectMisspelt(`the store ${name}`, options, ['key', 'value', 'by', 'isInMemory', 'logging'])
   const { by, isInMemory } = options
   if (by !== 'streamTime' && by !== 'wallClock') {
@@ -77,14 +86,39 @@ export function timerStore<K, V = never>(
     changelog: changelogOf(options.logging, { cleanupPolicy: 'compact' }),
     delaysRecords: by === 'streamTime',
     build: (host) =>
-      new SerdeTimerStore(name, options, (part) =>
+      new SerdeTimerStore(name, options, layout, (part) =>
         isInMemory ? new MemoryRows() : host.persistentRows(`${name}/${part}`),
       ),
   }
 }
 
-/** An entry starts with the time and a byte that says whether a value follows. */
+/** The bytes of a timer in its store and its changelog. */
+export interface TimerLayout {
+  /** How long after its stored time a timer is due. It may change while the store has timers. */
+  readonly delayMs: number
+  /** Whether a changelog record has the timestamp of the record that has caused it, instead of the time of writing. */
+  readonly logsRecordTime?: boolean
+  toRow(timeMs: number, value: Uint8Array | null): Uint8Array
+  timeOf(row: Uint8Array): number
+  valueIn(row: Uint8Array): Uint8Array | null
+}
+
 const HEADER_SIZE = TIME_SIZE + 1
+
+/** An entry starts with the time and a byte that says whether a value follows. */
+const defaultLayout: TimerLayout = {
+  delayMs: 0,
+  toRow(timeMs, value) {
+    const row = allocate(HEADER_SIZE + (value?.length ?? 0))
+    writeInt64(row, 0, timeMs)
+    row[TIME_SIZE] = value === null ? 0 : 1
+    if (value !== null) copyBytes(value, row, HEADER_SIZE)
+    return row
+  },
+  timeOf: (row) => readInt64(row, 0),
+  valueIn: (row) => (row[TIME_SIZE] === 1 ? row.subarray(HEADER_SIZE) : null),
+}
+
 /** A value without bytes could count as a deletion. */
 const PRESENT = Uint8Array.of(1)
 
@@ -93,6 +127,11 @@ export class SerdeTimerStore<K, V> implements TimerStore<K, V> {
   readonly name: string
   readonly isPersistent: boolean
   readonly by: TimerStoreOptions<K, V>['by']
+  /** Gets each timer that is due, before its processor does. It serves operators, which have no `onTimer`. */
+  onDue: ((timer: Timer<K, V>) => void) | undefined
+  /** The number of keys that have got a timer since the task last reset this count. */
+  addedCount = 0
+  readonly #layout: TimerLayout
   readonly #key: Serde<K>
   readonly #value: Serde<V> | undefined
   readonly #byKey: StoredRows
@@ -105,10 +144,11 @@ export class SerdeTimerStore<K, V> implements TimerStore<K, V> {
   #context: StoreContext | undefined
   #topic = ''
 
-  constructor(name: string, options: TimerStoreOptions<K, V>, open: (part: string) => Rows) {
+  constructor(name: string, options: TimerStoreOptions<K, V>, layout: TimerLayout, open: (part: string) => Rows) {
     this.name = name
     this.isPersistent = options.isInMemory !== true
     this.by = options.by
+    this.#layout = layout
     this.#key = options.key
     this.#value = options.value
     this.#byTime = open('timers-by-time')
@@ -117,14 +157,18 @@ export class SerdeTimerStore<K, V> implements TimerStore<K, V> {
       rows: open('timers'),
       isLogged: options.logging !== false,
       isCached: false,
-      toLogged: (row) => ({ value: row, timestamp: undefined, headers: [] }),
+      toLogged: (value, { timestamp }) => ({
+        value,
+        timestamp: layout.logsRecordTime ? timestamp : undefined,
+        headers: [],
+      }),
     })
   }
 
   /** The time of the next timer, or infinity. */
   get earliestMs(): number {
     const first = this.#findFirst()
-    return first === null ? Number.POSITIVE_INFINITY : timeAt(first, 0)
+    return first === null ? Number.POSITIVE_INFINITY : timeAt(first, 0) + this.#layout.delayMs
   }
 
   init(context: StoreContext): void {
@@ -144,11 +188,8 @@ export class SerdeTimerStore<K, V> implements TimerStore<K, V> {
       throw new StreamsError('serde', `the store ${this.name} needs a serde for the values of its timers`)
     const rowKey = rowKeyOf(this.#key, key, this.#topic)
     const bytes = value === null ? null : serializeNow(this.#value!, value, valueContextOf(this.#topic, this.#context))
-    const row = allocate(HEADER_SIZE + (bytes?.length ?? 0))
-    writeInt64(row, 0, Math.ceil(atMs))
-    row[TIME_SIZE] = bytes === null ? 0 : 1
-    if (bytes !== null) copyBytes(bytes, row, HEADER_SIZE)
-    this.#index(rowKey, row)
+    const row = this.#layout.toRow(Math.ceil(atMs) - this.#layout.delayMs, bytes)
+    if (!this.#index(rowKey, row)) this.addedCount++
     this.#byKey.put(rowKey, row)
   }
 
@@ -168,7 +209,9 @@ export class SerdeTimerStore<K, V> implements TimerStore<K, V> {
     const row = Uint8Array.from(this.#byKey.get(rowKey)!)
     this.#index(rowKey, null)
     this.#byKey.put(rowKey, null)
-    return this.#toTimer(deserializeNow(this.#key, fromRowKey(rowKey), { topic: this.#topic, part: 'key' }), row)
+    const timer = this.#toTimer(deserializeNow(this.#key, fromRowKey(rowKey), { topic: this.#topic, part: 'key' }), row)
+    this.onDue?.(timer)
+    return timer
   }
 
   restore({ key, value }: ChangelogRecord): void {
@@ -195,13 +238,16 @@ export class SerdeTimerStore<K, V> implements TimerStore<K, V> {
   /** Moves a key in the index before its entry changes. Returns whether it had a timer. */
   #index(rowKey: RowKey, row: Uint8Array | null): boolean {
     const before = this.#byKey.get(rowKey)
-    if (before !== undefined) {
-      const old = timeBytes(readInt64(before, 0)) + rowKey
+    const oldMs = before && this.#layout.timeOf(before)
+    const newMs = row === null ? undefined : this.#layout.timeOf(row)
+    if (oldMs === newMs) return before !== undefined
+    if (oldMs !== undefined) {
+      const old = timeBytes(oldMs) + rowKey
       this.#byTime.delete(old)
       if (old === this.#first) this.#first = undefined
     }
-    if (row !== null) {
-      const added = timeBytes(readInt64(row, 0)) + rowKey
+    if (newMs !== undefined) {
+      const added = timeBytes(newMs) + rowKey
       this.#byTime.set(added, PRESENT)
       if (this.#first === null || (this.#first !== undefined && added < this.#first)) this.#first = added
       if (added < this.#lowerBound) this.#lowerBound = added
@@ -210,9 +256,9 @@ export class SerdeTimerStore<K, V> implements TimerStore<K, V> {
   }
 
   #toTimer(key: K, row: Uint8Array): Timer<K, V> {
-    const hasValue = row[TIME_SIZE] === 1 && this.#value !== undefined
+    const bytes = this.#layout.valueIn(row)
     const context = { topic: this.#topic, part: 'value' } as const
-    const value = hasValue ? deserializeNow(this.#value!, row.subarray(HEADER_SIZE), context) : null
-    return { store: this.name, key, atMs: readInt64(row, 0), value }
+    const value = bytes && this.#value ? deserializeNow(this.#value, bytes, context) : null
+    return { store: this.name, key, atMs: this.#layout.timeOf(row) + this.#layout.delayMs, value }
   }
 }
