@@ -1,6 +1,7 @@
 export { RETRIED_TOPIC_HEADER } from './consumer/records/dead-letters.ts'
 export { createRoundingCheck } from './serde/lost-digits.ts'
-export { withValidator } from './serde/validation/validated-serde.ts'
+export { contextOf, type Strictness } from './serde/strictness.ts'
+export { withStrictCheck, withValidator } from './serde/validation/validated-serde.ts'
 export { listChangelogOwners, RESTORED_HEADER } from './service-state.ts'
 export { listStreamsOwners } from './streams-topics.ts'
 export { type WatchedRunner, watchClients } from './test-hooks.ts'

@@ -13,12 +13,12 @@ export function sourceSerde<T>(serde: Serde<T>, sourceTopic: string): Serde<T> {
   const withoutSubject = { key: new Set<string>(), value: new Set<string>() }
   const call = <R>(context: SerdeContext, act: (context: SerdeContext) => MaybePromise<R>): MaybePromise<R> => {
     const { topic, part, isInternal } = context
-    if (withoutSubject[part].has(topic)) return act({ topic: sourceTopic, part, isInternal: true })
+    if (withoutSubject[part].has(topic)) return act({ ...context, topic: sourceTopic, isInternal: true })
     const result = act(context)
     if (!isInternal || !isPromise(result)) return result
     return result.catch(async (error: unknown) => {
       if (!isMissingSubject(error)) throw error
-      const fromSource = await act({ topic: sourceTopic, part, isInternal: true })
+      const fromSource = await act({ ...context, topic: sourceTopic, isInternal: true })
       withoutSubject[part].add(topic)
       return fromSource
     })

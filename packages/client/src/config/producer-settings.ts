@@ -86,4 +86,10 @@ export const producerSettings = {
 
 export const producerDefaults: DefaultsTables = {
   'safe-v1': { strictJson: { value: true, risk: '`json()` writes `NaN` as `null`, and a `Map` as `{}`.' } },
+  'safe-v2': {
+    strictSchemas: {
+      value: true,
+      risk: 'A registry serde without its own `defaults` drops a property that its schema lacks, and ignores the refinements of a zod schema.',
+    },
+  },
 }

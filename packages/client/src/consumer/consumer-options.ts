@@ -35,6 +35,11 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
    */
   readonly redeliverUnprocessed?: boolean | undefined
   /**
+   * Whether a registry serde without its own `defaults` rejects an Avro timestamp or decimal that has another unit than in its
+   * schema, or a value that fails its validator.
+   */
+  readonly strictSchemas?: boolean | undefined
+  /**
    * Commits only the records that were passed to `markProcessed`, and never past an unmarked one. Use it if records are
    * still being processed after the next one was requested, as in a stream.
    */
@@ -61,7 +66,7 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
 const ownOptions = [
   ...['topics', 'key', 'value', 'undecodable', 'signal', 'onAssigned', 'onLeaving', 'onRevoked', 'onLost'],
   ...['offsetResetOf', 'onPositionLost', 'rebalanceTimeoutMs', 'redeliverUnprocessed'],
-  ...['autoCommitMarks', 'unmarkedRecordsMax', 'commitsEarliest'],
+  ...['autoCommitMarks', 'unmarkedRecordsMax', 'commitsEarliest', 'strictSchemas'],
 ]
 
 export type ConsumerConfig = ConfigOf<typeof consumerSettings>
@@ -76,7 +81,7 @@ export function parseConsumerOptions(
     others: ownOptions,
     withoutEffect: isWithoutEffect,
   })
-  for (const name of ['redeliverUnprocessed', 'autoCommitMarks'] as const)
+  for (const name of ['redeliverUnprocessed', 'autoCommitMarks', 'strictSchemas'] as const)
     if (typeof (options[name] ?? false) !== 'boolean')
       throw new ClientError('invalid-config', `${name}=${JSON.stringify(options[name])}: expected a boolean`)
   warnOfIneffectiveSettings(logger, options, config)

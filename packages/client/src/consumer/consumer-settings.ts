@@ -87,6 +87,12 @@ export const consumerDefaults: DefaultsTables = {
     'isolation.level': { value: 'read_committed', risk: 'The records of aborted transactions are delivered.' },
     redeliverUnprocessed: { value: true, risk: 'The next loop continues after the record at which a loop has thrown.' },
   },
+  'safe-v2': {
+    strictSchemas: {
+      value: true,
+      risk: 'A registry serde without its own `defaults` misreads a timestamp or decimal of another unit, and ignores the refinements of a zod schema.',
+    },
+  },
 }
 
 function assignorList(defaultValue: readonly Assignor[], text: string): ClientSetting<readonly (Assignor | string)[]> {

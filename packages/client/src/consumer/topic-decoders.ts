@@ -20,9 +20,11 @@ export class TopicDecoders {
   /** The subscribed topics if all are typed, so that the handler expects no other types. */
   #typedTopics: readonly string[] = []
   readonly #hasOwnDefaults: boolean
+  readonly #strictSchemas: boolean
 
   constructor(options: ConsumerOptions<unknown, unknown>, sender: DeadLettersOptions) {
     this.#sender = sender
+    this.#strictSchemas = options.strictSchemas === true
     this.#defaults = { key: options.key ?? bytes(), value: options.value ?? bytes() }
     this.#hasOwnDefaults = (options.key ?? options.value) !== undefined
     this.#configured = this.#parseUndecodable(options.undecodable)
@@ -34,7 +36,13 @@ export class TopicDecoders {
     if (decoder === undefined) {
       const { key, value } = this.#deserializers.get(topic) ?? this.#defaults
       const retries = this.retryTopics.has(topic) && { decoderOf: this.#findRetried }
-      decoder = new RecordDecoder(topic, { key, value, undecodable: this.#undecodable, ...retries })
+      decoder = new RecordDecoder(topic, {
+        key,
+        value,
+        undecodable: this.#undecodable,
+        strictSchemas: this.#strictSchemas,
+        ...retries,
+      })
       this.#decoders.set(topic, decoder)
     }
     return decoder

@@ -41,6 +41,8 @@ export type ProducerOptions = ProducerSettingOptions & {
   readonly failsWholeBatch?: boolean | undefined
   /** The default for the option `strict` of the `json()` serdes with which this producer writes. */
   readonly strictJson?: boolean | undefined
+  /** Whether a registry serde without its own `defaults` rejects a property that its schema lacks, or a value that fails its validator. */
+  readonly strictSchemas?: boolean | undefined
 }
 
 /** The options of `producer.send`. */
@@ -109,6 +111,7 @@ export class Producer {
       config,
       partitioner: isPartitioner(options.partitioner) ? options.partitioner : 'default',
       strictJson: options.strictJson === true,
+      strictSchemas: options.strictSchemas === true,
       onDue: (queue) => this.#sender.due(queue),
       onUnsendable: (batch, error) => this.#sender.drop(batch, error),
       onGivenUp: (error) => this.#transactions?.onBatchFailed(error),

@@ -4,6 +4,7 @@ import type { RecordHeader } from '@ottla/protocol/record'
 import { ClientError } from '../errors.ts'
 import { copyBytes, copyFor } from '../serde/copy-data.ts'
 import type { SerdeContext, Serializer } from '../serde/serde.ts'
+import { contextOf, type Strictness } from '../serde/strictness.ts'
 import type { Topic } from '../serde/topic.ts'
 import type { FieldBytes } from './batching/batch-writer.ts'
 import type { PendingSend } from './pending-send.ts'
@@ -91,7 +92,7 @@ export class QueuedSend {
     topic: Topic<unknown, unknown>,
     records: readonly RecordToSend<unknown, unknown>[],
     options: Pick<QueuedSend, 'send' | 'compression' | 'backlogBatchBytes' | 'isAtomic'>,
-    strictJson = false,
+    strictness: Strictness = {},
   ) {
     this.#topic = topic
     this.records = records
@@ -99,10 +100,8 @@ export class QueuedSend {
     this.compression = options.compression
     this.backlogBatchBytes = options.backlogBatchBytes
     this.isAtomic = options.isAtomic
-    this.#keyContext = strictJson ? { topic: topic.name, part: 'key', strictJson } : { topic: topic.name, part: 'key' }
-    this.#valueContext = strictJson
-      ? { topic: topic.name, part: 'value', strictJson }
-      : { topic: topic.name, part: 'value' }
+    this.#keyContext = contextOf(topic.name, 'key', strictness)
+    this.#valueContext = contextOf(topic.name, 'value', strictness)
   }
 
   /**

@@ -8,6 +8,11 @@ export interface SerdeContext {
   readonly isInternal?: boolean
   /** Set by a producer with the option of this name. */
   readonly strictJson?: boolean
+  /**
+   * Set by a producer, a consumer or a Streams application with the option of this name. It asks a serde to reject what it would
+   * otherwise drop or misread. It must change neither the bytes nor the values.
+   */
+  readonly strictSchemas?: boolean
 }
 
 /**

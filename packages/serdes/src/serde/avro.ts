@@ -17,7 +17,8 @@ import { SchemaSerde } from './schema-serde.ts'
 /** Options of `avro`. */
 export interface AvroOptions extends SchemaOptions, ValueForm {
   /**
-   * What writing does with a property that is not a field. The default is to drop it and warn once.
+   * What writing does with a property that is not a field. The default is to drop it and warn once, or to reject it if the
+   * application has `strictSchemas`.
    */
   readonly unknownProperties?: 'warn' | 'reject' | 'ignore'
 }
@@ -55,6 +56,8 @@ class AvroFormat implements Format {
    */
   readonly #ruleForm: ValueForm
   readonly #output = new AvroOutput()
+  /** True if the options leave it to the application whether a value of another unit is an error. */
+  readonly #inheritsUnitCheck: boolean
   readonly watch: PropertyWatch
   readonly #given: GivenSchema | undefined
   readonly #givenType: (() => Promise<AvroType>) | undefined
@@ -63,9 +66,10 @@ class AvroFormat implements Format {
     const { registry, longs = 'number', logicalTypes = false } = options
     if (longs !== 'number' && longs !== 'bigint') throw new TypeError(`longs is ${longs}; use 'number' or 'bigint'`)
     this.#registry = registry
-    this.watch = new PropertyWatch(options.unknownProperties)
+    this.watch = new PropertyWatch(options)
     this.#form = { longs, logicalTypes }
     this.#ruleForm = { longs }
+    this.#inheritsUnitCheck = options.logicalTypes === undefined && options.defaults === undefined
     const text = givenText(options, 'AVRO')
     if (text === undefined) return
     const type = once(() => loadAvroType(text, registry))
@@ -116,9 +120,15 @@ class AvroFormat implements Format {
 
   #decoder(types: ReadTypes, form: ReadForm): Decoder {
     const { written, wanted, migrated } = types
+    const reader = migrated === undefined ? wanted : written
+    const decode = payloadDecoder(written, reader, form)
+    const strict = cached(() => payloadDecoder(written, reader, { ...form, rejectsOtherUnits: true }))
     const decoder: Decoder = {
       recordName: recordNameOf(written),
-      decode: payloadDecoder(written, migrated === undefined ? wanted : written, form),
+      decode:
+        this.#inheritsUnitCheck && reader !== written
+          ? (bytes, start, context) => (context?.strictSchemas ? strict() : decode)(bytes, start)
+          : decode,
       fields: (metadata) => avroFields(wanted, { form: this.#ruleForm, metadata, tagged: [written, wanted] }),
       ...(wanted === written && { encoder: () => this.#encoder(written, form) }),
       ...(migrated !== undefined && { settle: settler(migrated, wanted, form) }),

@@ -1,5 +1,5 @@
 import type { Serde, SerdeContext, StandardSchema, ValidatedSerde } from '@ottla/client'
-import { createRoundingCheck, withValidator } from '@ottla/client/internal'
+import { createRoundingCheck, withStrictCheck, withValidator } from '@ottla/client/internal'
 import { bufferOf } from '@ottla/platform'
 import { LayoutReader } from '../json-values/layout-reader.ts'
 import { writePlainJson } from '../json-values/plain-writer.ts'
@@ -84,8 +84,12 @@ export function jsonSchema(given: JsonSchemaOptions): Serde<unknown> {
     return withValidator(validator, new SchemaSerde(format, options))
   }
   const schema = convertValidator(validator)
-  if (usesValidator === undefined && isValidated) warnOfConversion(validator)
-  return new SchemaSerde(new JsonFormat({ ...options, schema }), options)
+  const serde = new SchemaSerde(new JsonFormat({ ...options, schema }), options)
+  if (usesValidator === false || !isValidated) return serde
+  warnOfConversion(validator)
+  // A source of JSON Schemas need not be a validator.
+  const inherits = options.defaults === undefined && 'validate' in validator['~standard']
+  return inherits ? withStrictCheck(validator, serde) : serde
 }
 
 let hasWarned = false
@@ -94,7 +98,7 @@ function warnOfConversion({ '~standard': { vendor } }: StandardSchema): void {
   if (hasWarned) return
   hasWarned = true
   process.emitWarning(
-    `jsonSchema only converts a ${vendor} schema: its refinements and transforms do not run, and undeclared properties are written. ` +
+    `jsonSchema only converts a ${vendor} schema: its transforms do not run, undeclared properties are written, and its refinements run only with strictSchemas. ` +
       "Give the serde defaults: 'safe-v1' to run it, or usesValidator: false to keep this.",
     { code: 'OTTLA_VALIDATOR_NOT_RUN' },
   )

@@ -22,7 +22,8 @@ export interface ProtobufOptions extends SerdeOptions {
   /** The subject of an imported file such as `shop/money.proto`: its name (`Default`) or `shop.money` (`Qualified`). */
   readonly importSubjects?: 'Default' | 'Qualified'
   /**
-   * What writing does with a property of a message with `$typeName` that is not a field. The default is to drop it and warn once.
+   * What writing does with a property of a message with `$typeName` that is not a field. The default is to drop it and warn once,
+   * or to reject it if the application has `strictSchemas`.
    */
   readonly unknownProperties?: 'warn' | 'reject' | 'ignore'
 }
@@ -65,7 +66,7 @@ class ProtobufFormat implements Format {
   constructor(options: ProtobufOptions) {
     const { schema, references = [] } = options
     this.#options = options
-    this.watch = new PropertyWatch(options.unknownProperties)
+    this.watch = new PropertyWatch(options)
     this.#text = typeof schema === 'string' ? { schema, schemaType: 'PROTOBUF', references } : undefined
     const generated = schema === undefined || typeof schema === 'string' ? [] : [schema].flat()
     this.#generated = new Map((generated as DescMessage[]).map((message) => [message.typeName, message]))

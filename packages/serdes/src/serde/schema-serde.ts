@@ -98,11 +98,12 @@ export class SchemaSerde<T> implements Serde<T> {
     const typeName = this.#format.typeNameOf(value)
     const writers = context.isInternal && !codecs.isStore ? codecs.internalWriters : codecs.writers
     const writer = writers.known(typeName)
-    if (writer !== undefined && writer.rules === undefined) return this.#write(value, codecs, writer, headers)
+    const isStrict = context.strictSchemas === true
+    if (writer !== undefined && writer.rules === undefined) return this.#write(value, codecs, writer, headers, isStrict)
     const copy = this.copyValue(value) as T
-    if (writer !== undefined) return this.#write(copy, codecs, writer, headers)
+    if (writer !== undefined) return this.#write(copy, codecs, writer, headers, isStrict)
     const found = writers.find(typeName, () => this.#findWriter({ ...codecs, context }, typeName))
-    return found.then((one) => this.#write(copy, codecs, one, headers))
+    return found.then((one) => this.#write(copy, codecs, one, headers, isStrict))
   }
 
   /** Copies a value that is encoded later. */
@@ -124,7 +125,8 @@ export class SchemaSerde<T> implements Serde<T> {
     }
     const key = readerKeyOf(id, path)
     const reader = codecs.readers.known(key)
-    if (reader !== undefined && reader.rules === undefined) return decode(codecs, id, reader, bytes, start) as T
+    if (reader !== undefined && reader.rules === undefined)
+      return decode(codecs, id, reader, bytes, start, context) as T
     return codecs.readers
       .find(key, async () => {
         const found = await this.#findReader(codecs, id, path)
@@ -135,7 +137,7 @@ export class SchemaSerde<T> implements Serde<T> {
         const { decoder, rules } = found
         return (
           rules === undefined
-            ? decode(codecs, id, found, bytes, start)
+            ? decode(codecs, id, found, bytes, start, context)
             : readByRules({ bytes, start, context, headers, decoder, rules })
         ) as T
       })
@@ -210,20 +212,23 @@ export class SchemaSerde<T> implements Serde<T> {
     { versions }: TopicCodecs,
     writer: Writer,
     headers: RecordHeader[],
+    isStrict: boolean,
   ): Uint8Array | Promise<Uint8Array> {
     const { encoder, decoder, prefix, rules } = writer
-    if (rules !== undefined) return this.#writeByRules({ value, rules, writer, headers })
+    this.#format.watch?.follow(isStrict)
+    if (rules !== undefined) return this.#writeByRules({ value, rules, writer, headers, isStrict })
     const whole = decoder && versions.encode(value, writer, decoder, this.#output)
     return this.#finish(whole ?? encoder.encode(value, this.#output, prefix), writer, headers)
   }
 
-  async #writeByRules({ value, rules, writer, headers }: RuledRecord<T>): Promise<Uint8Array> {
+  async #writeByRules({ value, rules, writer, headers, isStrict }: RuledRecord<T>): Promise<Uint8Array> {
     const { prefix } = writer
     const ruled = rules.domain && writer.encoder.forRules?.()
     const { encoder } = ruled ?? writer
     const given = ruled === undefined ? value : ruled.convert(value)
     const record = { original: given, headers: headers.slice() }
     const changed = rules.domain === undefined ? given : await rules.domain.run(given, record)
+    this.#format.watch?.follow(isStrict)
     if (rules.encoding === undefined)
       return this.#finish(encoder.encode(changed, this.#output, prefix), writer, headers)
     const data = await rules.encoding.run(encoder.encode(changed, this.#output, NOTHING), record)
@@ -343,6 +348,7 @@ interface RuledRecord<T> {
   readonly rules: WriteRules
   readonly writer: Writer
   readonly headers: RecordHeader[]
+  readonly isStrict: boolean
 }
 
 interface RuledBytes {
@@ -354,10 +360,17 @@ interface RuledBytes {
   readonly rules: ReadRules
 }
 
-function decode(codecs: TopicCodecs, id: number | string, reader: Reader, bytes: Uint8Array, start: number) {
+function decode(
+  codecs: TopicCodecs,
+  id: number | string,
+  reader: Reader,
+  bytes: Uint8Array,
+  start: number,
+  context: SerdeContext,
+) {
   const { decoder } = reader.written
   if (decoder.encoder !== undefined && typeof id === 'number') codecs.versions.add(id, decoder)
-  return reader.decoder.decode(bytes, start, codecs.context)
+  return reader.decoder.decode(bytes, start, context)
 }
 
 function readerKeyOf(id: number | string, path: MessagePath): number | string {

@@ -139,6 +139,10 @@ export const settingTable = {
     false,
     'Whether `json()` rejects a value that JSON cannot hold, such as `NaN`, in stores and topics.',
   ),
+  'strict.schemas': flag(
+    false,
+    'Whether a registry serde without its own `defaults` rejects a value that it would cut or misread. No bytes change.',
+  ),
   'waits.for.brokers': flag(false, 'Whether `start` waits without a limit until the brokers can be reached.'),
   'stores.starting.empty': list(
     [],
@@ -231,6 +235,10 @@ export const streamsDefaults: DefaultsTables = {
     'task.timeout.ms': {
       value: 2 ** 31 - 1,
       risk: 'An outage of the brokers or of a schema registry ends the application.',
+    },
+    'strict.schemas': {
+      value: true,
+      risk: 'A registry serde without its own `defaults` drops unknown properties, misreads other units, and ignores refinements.',
     },
     'tracks.catch.up': { value: true, risk: 'After a reset, queries get partial results without a mark.' },
     'num.standby.replicas': { value: 1, risk: 'With 0, a store is unavailable after a crash until it is restored.' },

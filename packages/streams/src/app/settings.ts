@@ -173,6 +173,7 @@ function parse(options: StreamsOptions, policy: FailurePolicy): AppSettings {
       isTransient: policy.isTransient,
       consecutiveDeadLettersMax: limit,
       strictJson: config.strictJson,
+      strictSchemas: config.strictSchemas,
       ...Object.fromEntries(given),
     },
     host: parseEndpoint(config.applicationServer ?? ''),

@@ -76,6 +76,8 @@ export interface TaskSettings {
   readonly failedRecordEffects?: 'keep' | 'discard' | undefined
   /** Whether `json()` rejects a value that JSON cannot hold, in stores and topics. */
   readonly strictJson?: boolean | undefined
+  /** Whether a registry serde without its own `defaults` rejects a value that it would cut or misread. */
+  readonly strictSchemas?: boolean | undefined
   /** Whether a task waits if an asynchronous function fails because of an outage. */
   readonly waitsForOutages?: boolean | undefined
   /** Recognizes further errors of asynchronous functions as outages. */

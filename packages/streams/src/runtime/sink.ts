@@ -1,4 +1,5 @@
 import type { SerdeContext } from '@ottla/client'
+import { contextOf } from '@ottla/client/internal'
 import { isTransientFailure, spliceAll } from '@ottla/platform'
 import { partitionForKey } from '@ottla/protocol'
 import type { RecordHeader } from '@ottla/protocol/record'
@@ -130,7 +131,7 @@ export class Sink implements Processor<unknown, unknown> {
     if (known !== undefined) return known
     if (isPromise(topic)) throw notSynchronous(`the topic function of ${this.#node.name}`, topic)
     const internal = this.#task.isInternalTopic(topic) && { isInternal: true }
-    const strict = this.#task.settings.strictJson === true && { strictJson: true }
+    const { settings } = this.#task
     const target: Target = {
       topic,
       step: this.#node.name,
@@ -138,8 +139,8 @@ export class Sink implements Processor<unknown, unknown> {
       isInternal: internal !== false,
       recordCount: 0,
       byteCount: 0,
-      keyContext: { topic, part: 'key', ...internal, ...strict },
-      valueContext: { topic, part: 'value', ...internal, ...strict },
+      keyContext: { ...contextOf(topic, 'key', settings), ...internal },
+      valueContext: { ...contextOf(topic, 'value', settings), ...internal },
       onRejected: (source, error) => this.#task.rejected(target, source, error),
     }
     this.#targets.set(topic, target)

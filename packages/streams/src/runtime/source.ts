@@ -1,4 +1,5 @@
 import { isTransientFailure, type SerdeContext, TransientError } from '@ottla/client'
+import { contextOf } from '@ottla/client/internal'
 import { messageOf } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { notSynchronous } from '../operators/synchronous.ts'
@@ -31,8 +32,8 @@ export class Source {
     this.#key = node.key
     this.#value = node.value
     const internal = task.isInternalTopic(topic) && { isInternal: true }
-    this.#keyContext = { topic, part: 'key', ...internal }
-    this.#valueContext = { topic, part: 'value', ...internal }
+    this.#keyContext = { ...contextOf(topic, 'key', task.settings), ...internal }
+    this.#valueContext = { ...contextOf(topic, 'value', task.settings), ...internal }
     // The records of a repartition topic were checked when they entered the application.
     this.#acceptedUntil = internal || task.settings.maxTimestampAheadMs === undefined ? Number.POSITIVE_INFINITY : -1
     this.#timestamps = node.timestamps ?? task.settings.defaultTimestampExtractor

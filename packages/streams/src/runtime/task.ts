@@ -237,6 +237,10 @@ export class Task implements StoreContext, TaskWork {
     return this.settings.strictJson === true
   }
 
+  get strictSchemas(): boolean {
+    return this.settings.strictSchemas === true
+  }
+
   get subject(): object | undefined {
     return this.#source ?? this.#delayed
   }

@@ -1,4 +1,5 @@
 import type { SerdeContext } from '@ottla/client'
+import { contextOf } from '@ottla/client/internal'
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { MaybePromise } from '../maybe-promise.ts'
 import type { RecordMetadata } from '../record.ts'
@@ -30,6 +31,8 @@ export interface StoreContext {
   noteWrite?(): void
   /** True if `json()` must reject a value that JSON cannot hold. */
   readonly strictJson?: boolean
+  /** True if a registry serde must reject a value that it would cut. */
+  readonly strictSchemas?: boolean
   warn?(message: string): void
   /** Runs `act` in the context of another record than the current one. */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
@@ -43,7 +46,7 @@ export interface StoreContext {
 
 /** Returns the context in which a store serializes its values. */
 export function valueContextOf(topic: string, context: StoreContext | undefined): SerdeContext {
-  return context?.strictJson ? { topic, part: 'value', strictJson: true } : { topic, part: 'value' }
+  return contextOf(topic, 'value', context)
 }
 
 /** A serialized record of a store's changelog. A null value is a deletion. */

@@ -86,6 +86,7 @@ export class TopologyTestDriver extends Queryable {
       'maxTimestampAheadMs',
       'failedRecordEffects',
       'strictJson',
+      'strictSchemas',
       ...Object.keys(defaultTaskSettings),
       ...optionalTaskSettings,
     ]

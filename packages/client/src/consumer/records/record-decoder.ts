@@ -3,6 +3,7 @@ import type { RecordIterator } from '@ottla/protocol/record'
 import { ClientError } from '../../errors.ts'
 import { keepBytes } from '../../serde/bytes.ts'
 import type { Deserializer, SerdeContext } from '../../serde/index.ts'
+import { contextOf } from '../../serde/strictness.ts'
 import type { ConsumedRecord } from './consumed-record.ts'
 import { originalTopicOf } from './dead-letters.ts'
 import { TopicIdStamp } from './topic-id-stamp.ts'
@@ -76,13 +77,14 @@ export class RecordDecoder<K, V> {
       readonly key: Deserializer<K>
       readonly value: Deserializer<V>
       readonly undecodable: UndecodableRecords
+      readonly strictSchemas?: boolean | undefined
     },
   ) {
     this.topic = topic
     this.#key = options.key
     this.#value = options.value
-    this.#keyContext = { topic, part: 'key' }
-    this.#valueContext = { topic, part: 'value' }
+    this.#keyContext = contextOf(topic, 'key', options)
+    this.#valueContext = contextOf(topic, 'value', options)
     this.#undecodable = options.undecodable
     this.#decoderOf = options.decoderOf
     this.#isRaw =

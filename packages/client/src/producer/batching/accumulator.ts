@@ -3,6 +3,7 @@ import { KafkaError } from '@ottla/protocol'
 import { type CompressionType, compress } from '@ottla/protocol/compression'
 import type { Cluster } from '../../cluster.ts'
 import { abortReason, ClientError, isRetriableError } from '../../errors.ts'
+import type { Strictness } from '../../serde/strictness.ts'
 import type { Topic } from '../../serde/topic.ts'
 import type { Identity } from '../identity.ts'
 import type { OpenSend, RecordToAppend } from '../open-send.ts'
@@ -21,10 +22,9 @@ import { ProducerBatch } from './producer-batch.ts'
 import type { BatchPart } from './split-batch.ts'
 import { TopicQueues } from './topic-queues.ts'
 
-export interface AccumulatorOptions {
+export interface AccumulatorOptions extends Strictness {
   readonly cluster: Cluster
   readonly config: ProducerConfig
-  readonly strictJson?: boolean
   readonly partitioner: Partitioner
   /** Called when a partition has a batch that is ready to send. */
   readonly onDue: (queue: PartitionQueue) => void
@@ -321,12 +321,7 @@ export class Accumulator {
     }: QueueOptions,
   ): void {
     this.#warnOfTimestampField(topic.name, records[0])
-    const queued = new QueuedSend(
-      topic,
-      records,
-      { send, compression, backlogBatchBytes, isAtomic },
-      this.#options.strictJson,
-    )
+    const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes, isAtomic }, this.#options)
     const queues = this.#queuesOf(topic.name)
     if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
     queued.detach()

@@ -53,6 +53,29 @@ export function withValidator<Input, Output>(
   }
 }
 
+/** Runs a validator if the context has `strictSchemas`, and only as a check: its output is neither written nor returned. */
+export function withStrictCheck(schema: StandardSchema, serde: Serde<unknown>): Serde<unknown> {
+  const check = (value: unknown) =>
+    andThen(validatorOf(schema)(value), (result) => {
+      outputOf(result)
+      return value
+    })
+  return {
+    copyValue: copyData,
+    ...(serde.prepare && { prepare: (context) => serde.prepare!(context) }),
+    serialize: (value, context, headers) => {
+      const text = context.strictSchemas ? JSON.stringify(value) : undefined
+      if (text === undefined) return serde.serialize(value, context, headers)
+      // The check sees what readers will see, and the application may change the value while it runs.
+      return andThen(check(JSON.parse(text)), (valid) => serde.serialize(valid, context, headers))
+    },
+    deserialize: (bytes, context, headers) => {
+      const value = serde.deserialize(bytes, context, headers)
+      return context.strictSchemas ? andThen(value, check) : value
+    },
+  }
+}
+
 /** Returns a function that removes the undeclared properties of an input. */
 function createReducer(
   schema: StandardSchema,

@@ -15,7 +15,7 @@ export type ReadValue = (input: AvroInput, depth: number) => unknown
 export interface ReadForm extends ValueForm {
   /**
    * Whether to reject values that were written with a different decimal scale or time unit than the reader's schema
-   * has. It is meant for callers that apply the reader's logical types later.
+   * has. Without it, the raw number is returned as if it had the reader's unit.
    */
   readonly rejectsOtherUnits?: boolean
 }
