@@ -43,6 +43,7 @@ const app = new KafkaStreams(example.topology(), {
   applicationServer: flags.port && `127.0.0.1:${flags.port}`,
   deserializationExceptionHandler: logAndContinue,
   deadLetterTopic,
+  closeWindowsWhenQuietFor: 'quietTime' in example ? example.quietTime : undefined,
   // The tasks of a killed instance move after the session timeout. Kafka's default is 45 seconds.
   consumer: { sessionTimeoutMs: 6000, heartbeatIntervalMs: 1000 },
   onStateChange: (state) => console.log(`${applicationId} is ${state}`),

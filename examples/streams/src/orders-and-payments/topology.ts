@@ -24,6 +24,8 @@ export const unpaidOrders = topic('unpaid-orders', { key: string(), value: json<
 
 export const topics = [orders, payments, paidOrders, unpaidOrders]
 export const stores = []
+/** After this time without input, time follows the clock. The alert for the day's last order then needs no later record. */
+export const quietTime = '10s'
 
 export function topology(): Topology {
   const builder = new StreamsBuilder()
