@@ -23,7 +23,7 @@ function counted(more) {
 }
 
 const builder = new StreamsBuilder({ defaults: { key: string(), value: string() } })
-const source = builder.stream({ table: 'keys', call: 'calls' }[work] ?? 'records')
+const source = builder.stream({ table: 'keys', timers: 'keys', call: 'calls' }[work] ?? 'records')
 const input = work === 'call' ? source : source.peek(() => counted(1))
 const programs = {
   map: () =>
@@ -46,6 +46,7 @@ const programs = {
       .call((value) => setTimeout(20, value), { name: 'service', concurrency: 64 })
       .peek(() => counted(1))
       .to(output),
+  timers: () => input.expire({ after: '1d', by: 'wallClock', store: 'timers' }),
   table: () => input.toTable({ store: 'keys' }),
 }
 programs[work]()
@@ -56,7 +57,7 @@ const app = new KafkaStreams(builder.build(), {
   bootstrapServers,
   stateDir,
   ...(guarantee === 'safe-v1' ? { defaults: guarantee } : { processingGuarantee: guarantee }),
-  ...(work === 'call' && { defaults: 'safe-v2' }),
+  ...(['call', 'timers'].includes(work) && { defaults: 'safe-v2' }),
   commitIntervalMs: Number(commitMs),
   onRestore({ partition, restoredCount, endOffset }) {
     if (endOffset > 0) counted(restoredCount - (restored.get(partition) ?? 0))

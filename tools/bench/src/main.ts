@@ -277,11 +277,11 @@ export async function main(argv: readonly string[]): Promise<number> {
   command(
     program,
     'streams',
-    'Streams applications: map, count, windows, join and restore; the peer is kafka-streams or a built checkout',
+    'Streams applications: map, count, windows, join, restore, calls and timers; the peer is kafka-streams or a built checkout',
   )
     .option('--records <count>', '100-byte records that each application processes', parseCount, 3_000_000)
     .option('--warm-up-records <count>', 'further records that it processes before it is measured', parseNumber, 0)
-    .option('--keys <count>', 'keys in the store that is written and restored', parseNumber, 1_000_000)
+    .option('--keys <count>', 'keys in the store that is written and restored, and timers', parseNumber, 1_000_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: StreamsOptions) => report(options, streamsColumns, (onRound) => benchStreams(options, onRound)))
   command(

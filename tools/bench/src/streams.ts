@@ -46,7 +46,7 @@ interface Library {
 interface Row {
   readonly name: string
   /** The topology that the driver runs. */
-  readonly work: 'map' | 'count' | 'window' | 'join' | 'table' | 'call'
+  readonly work: 'map' | 'count' | 'window' | 'join' | 'table' | 'call' | 'timers'
   readonly isExactlyOnce?: boolean
 }
 
@@ -67,6 +67,7 @@ const rows: readonly Row[] = [
   ...streamRows.map((row) => ({ ...row, name: `${row.name}, exactly once`, isExactlyOnce: true })),
   { name: 'new keys on disk, then restore', work: 'table' },
   { name: 'calls of 20 ms, exactly once', work: 'call', isExactlyOnce: true },
+  { name: 'timers of new keys, exactly once', work: 'timers', isExactlyOnce: true },
 ]
 
 const DRIVERS = 'tools/bench/drivers'
@@ -77,20 +78,24 @@ const RECORDS_PER_SEND = 5000
 const RECORDS_PER_MS = 10
 /** The records of the row with calls, which has one partition. Kafka Streams makes one call at a time, and so gets fewer. */
 const CALL_COUNTS = { own: 20_000, java: 300 }
+/** A process with a million timers must fit into this memory. */
+const TIMERS_LIMIT = { count: 1_000_000, peakMb: 400 }
 const ROW_MS_MAX = 600_000
 
 /** Runs the same topologies on Ottla Streams and Kafka Streams, against one Ottla broker. */
 export async function benchStreams(options: StreamsOptions, onRound: (round: Round) => void): Promise<void> {
   const libraries = await librariesOf(options)
-  // The driver of another checkout may not know calls.
+  // The driver of another checkout may not know calls and timers.
   const hasCheckout = libraries.some(({ name }) => name.includes(' of '))
-  const chosen = chooseRows(rows, options).filter(({ work }) => work !== 'call' || !hasCheckout || options.only)
+  const chosen = chooseRows(rows, options).filter(
+    ({ work }) => !['call', 'timers'].includes(work) || !hasCheckout || options.only,
+  )
   const settings = { 'group.initial.rebalance.delay.ms': '0', ...settingsOf(options) }
   const broker = await BrokerProcess.launch(ottla(), { settings, ...parentFolderOf(options) })
   try {
     const client = await connect({ bootstrapServers: broker.bootstrap })
     try {
-      const keys = chosen.some(({ work }) => work === 'table') ? options.keys : 0
+      const keys = chosen.some(({ work }) => work === 'table' || work === 'timers') ? options.keys : 0
       const calls = chosen.some(({ work }) => work === 'call') ? CALL_COUNTS.own : 0
       await writeInput(client, options.warmUpRecords + options.records, keys, calls)
       for (let round = 0; round < options.rounds; round++) {
@@ -161,14 +166,23 @@ async function writeInput(client: Client, records: number, keys: number, calls: 
 let applicationCount = 0
 
 async function runRow(row: Row, library: Library, stage: Stage, onRound: (round: Round) => void): Promise<void> {
-  const { client } = stage
+  // Kafka Streams has no timers.
+  if (row.work === 'timers' && library.name.startsWith('kafka-streams')) return
+  const { client, options } = stage
   const applicationId = `bench-${applicationCount++}`
-  const run = async (name: string) =>
-    onRound({ row: name, broker: library.name, measures: await measure(row, library, applicationId, stage) })
+  const run = async (name: string) => {
+    const measures = await measure(row, library, applicationId, stage)
+    onRound({ row: name, broker: library.name, measures })
+    return measures
+  }
   succeeded(await client.admin.topics.create([{ name: `${applicationId}-out`, partitions: PARTITION_COUNT }]))
   if (row.work === 'table') {
     await run('new keys on disk')
     await run('restore')
+  } else if (row.work === 'timers') {
+    const peakMb = Math.round((await run(row.name)).peakMb!)
+    if (options.keys <= TIMERS_LIMIT.count && peakMb > TIMERS_LIMIT.peakMb)
+      throw new ToolError(`${options.keys} timers took ${peakMb} MB, but must fit into ${TIMERS_LIMIT.peakMb} MB`)
   } else {
     await run(row.name)
     const { latest } = await client.admin.partitions.bounds({ topic: `${applicationId}-out`, partition: 0 })
@@ -180,7 +194,7 @@ async function runRow(row: Row, library: Library, stage: Stage, onRound: (round:
 
 function countRecords({ work }: Row, { name }: Library, options: StreamsOptions): [warmUp: number, measured: number] {
   if (work === 'call') return [0, name.startsWith('kafka-streams') ? CALL_COUNTS.java : CALL_COUNTS.own]
-  return work === 'table' ? [0, options.keys] : [options.warmUpRecords, options.records]
+  return work === 'table' || work === 'timers' ? [0, options.keys] : [options.warmUpRecords, options.records]
 }
 
 /**
