@@ -37,7 +37,9 @@ async function installCopy(example: string): Promise<string> {
 }
 
 async function runIn(cwd: string, file: string, ...args: string[]): Promise<void> {
-  const { code, stdout, stderr } = await runProgram(file, args, { cwd, timeoutMs: 900_000 })
+  // `npm run` passes this repository's `engine-strict` on in the environment, but a user's project has npm's default.
+  const env = { ...process.env, npm_config_engine_strict: 'false' }
+  const { code, stdout, stderr } = await runProgram(file, args, { cwd, env, timeoutMs: 900_000 })
   if (code !== 0)
     throw new ToolError(`${[file, ...args].join(' ')} failed in ${cwd}:\n${lastLines(stdout + stderr, 20)}`)
 }

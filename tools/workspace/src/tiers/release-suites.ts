@@ -91,6 +91,8 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   { name: 'job-service-kafka', steps: endToEnd('jobs service --kafka 4.4.0'), minutes: 15 },
   // When the only broker restarts, Kafka 4.3 and 4.4 can drop a transaction's marker (KAFKA-20734), which stalls a query.
   { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0'), minutes: 15 },
+  { name: 'job-processor-kafka', steps: endToEnd('jobs processor --kafka 4.2.0'), minutes: 15 },
+  { name: 'timers-memory', steps: commandsOf('bench')('streams --only timers --records 1 --rounds 1') },
   { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', minutes: 10 },
   {
     name: 'upgrade-services',

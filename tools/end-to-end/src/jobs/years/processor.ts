@@ -13,7 +13,7 @@ import {
   takeAway,
 } from '../events.ts'
 import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
-import type { Row } from '../observer.ts'
+import { type Row, Violation } from '../observer.ts'
 import { Feed } from '../site/feed.ts'
 import { Rates } from '../site/rates.ts'
 import { startBroker } from '../site/servers.ts'
@@ -25,7 +25,7 @@ const TOPOLOGY = 'dist/topology.js'
 const WINDOW_MS = 2000
 const REGIONS = ['north', 'south', 'west']
 const CURRENCIES = ['EUR', 'GBP', 'CHF', 'EUR']
-/** How long a client retries a lookup while its partition moves. A simulated test checks the time of a takeover. */
+/** How long a lookup may be refused while its partition moves, also after a crash. */
 const RETRY_MS = 15_000
 /** Queries see uncommitted writes, which a crash takes back for a while. The reader leaves out such young windows. */
 const SETTLED_MS = 10_000
@@ -128,7 +128,7 @@ async function start(site: Site, { grace = '1s', timeout = '5s', hasBackfill = f
     expected: async () => [...sumPayments(), ...orders.expected()],
     readers: [
       reader('the output', ['broker'], ({ readTotals }) => readTotals()),
-      reader('the lookup', ['broker', 'v1-a', 'v1-b'], lookUpTotals),
+      reader('the lookup', ['broker'], lookUpTotals),
     ],
     async status() {
       const failed = (await Promise.all(current.version.urls.map((url) => probe(`${url}/health`)))).filter(
@@ -142,6 +142,24 @@ async function start(site: Site, { grace = '1s', timeout = '5s', hasBackfill = f
 type ProcessorEvent = JobEvent<Awaited<ReturnType<typeof start>>>
 
 const deploy: ProcessorEvent = (scene) => restartInTurn(scene, 'v1-a', 'v1-b')
+
+/** The killed instance stays away until the other one has answered from its standbys. */
+const killAndTakeOver: ProcessorEvent = async (scene) => {
+  const { site, job, observer } = scene
+  observer.allowAnyStatus()
+  const part = site.part('v1-a')
+  await part.kill?.()
+  const killedMs = performance.now()
+  const error = await lookUpTotals(job.current.version).then(() => undefined, String)
+  const elapsedMs = Math.round(performance.now() - killedMs)
+  if (error !== undefined || elapsedMs > RETRY_MS)
+    throw new Violation(`no standby has answered for ${elapsedMs} ms after a kill: ${error ?? 'that is too late'}`)
+  await observer.expectResult()
+  await part.start()
+  await part.ready?.()
+  await observer.expectHealthy()
+  await killEach(scene)
+}
 
 function breakRates(fault: Rates['fault'], cause: RegExp, durationMs?: number): ProcessorEvent {
   return (scene) => {
@@ -219,7 +237,7 @@ export const processor: Job = {
     'service-hangs': cell(breakRates('hang', /timeout/, 70_000)),
     'service-throttles': cell(breakRates(429, /429/)),
     'unknown-error': cell(breakRates(500, /500/)),
-    kill: cell(killEach),
+    kill: cell(killAndTakeOver),
     'rolling-deploy': cell(deploy),
     'deploy-in-long-call': cell(
       async (scene) => {
