@@ -328,6 +328,7 @@ export class KafkaStreams extends Queryable {
     const stateOf = () => this.#lifecycle.state
     const hostOf = () => this.#settings.host
     const isCatchingUp = () => this.isCatchingUp
+    const isFinishingCalls = () => this.#running?.pool.threads.some((thread) => thread.isFinishingCalls) === true
     return {
       applicationId: this.#settings.applicationId,
       topology: this.#topology,
@@ -339,6 +340,9 @@ export class KafkaStreams extends Queryable {
       },
       get isCatchingUp() {
         return isCatchingUp()
+      },
+      get isFinishingCalls() {
+        return isFinishingCalls()
       },
       localStores: (name, onlyPartition) => this.#running?.localStores(name, onlyPartition) ?? [],
       hosts: () => this.#running?.pool.hosts ?? [],

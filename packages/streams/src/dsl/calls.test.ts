@@ -255,3 +255,25 @@ it('takes comparisons from other partitions', () =>
     for (const id of ids(20)) await Promise.all([write(scene, [id], String, 1), scene.world.sleep(500)])
     expect(app.health().deadLetters?.count).toBe(1)
   }, 2))
+
+it('answers queries while it waits for a call at its close', { tags: 'slow' }, () =>
+  Scene.run(async (scene) => {
+    const slow = async (value: string) => {
+      if (value === 'slow') await scene.world.sleep(25_000)
+      return value
+    }
+    const topology = build((input) => input.call(slow, { name: 'call' }).toTable({ store: 'last' }))
+    const app = await scene.start('one', topology, SAFE)
+    await write(scene, ['fast', 'slow'])
+    await scene.world.sleep(2000)
+    const closing = app.close()
+    await scene.world.sleep(10_000)
+    const get = (partition?: number) =>
+      app.store('last', QueryableStoreTypes.keyValueStore(), { partition }).get('fast')
+    expect(get(0)).toBe('fast')
+    // Another thread may have closed its tasks, and their keys must not seem to be missing.
+    expect(get).toThrow(expect.objectContaining({ isRetriable: true }))
+    await closing
+    expect(() => get(0)).toThrow('the state of the application is stopped')
+  }),
+)

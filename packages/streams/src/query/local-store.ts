@@ -14,13 +14,14 @@ export interface StoreQueryOptions {
 }
 
 /** Returns the store's definition. Throws unless the topology has the store and the application is running. */
-export function requireStore({ topology, state }: InstanceView, name: string): StoreEntry {
+export function requireStore(view: InstanceView, name: string): StoreEntry {
+  const { topology, state } = view
   const entry = topology.stores.get(name)
   if (entry === undefined) {
     const known = [...topology.stores.keys()].join(', ') || 'none'
     throw new QueryError('unknown-store', `the topology has no store ${name}; its stores are: ${known}`)
   }
-  if (state === 'running' || state === 'rebalancing') return entry
+  if (state === 'running' || state === 'rebalancing' || view.isFinishingCalls) return entry
   if (state === 'created') throw new QueryError('not-started', `the store ${name} cannot be queried before start()`)
   throw new QueryError('stopped', `the store ${name} cannot be queried: the state of the application is ${state}`)
 }
@@ -44,8 +45,8 @@ function readableStores(view: InstanceView, name: string, { partition, staleStor
     .filter((local) => isGlobal || partition === undefined || local.partition === partition)
     .filter(({ role }) => staleStores || role !== 'standby')
   const subject = partition === undefined ? `the store ${name}` : `partition ${partition} of the store ${name}`
-  // During a rebalance only some partitions may be open, so an existing key could appear to be missing.
-  const mayBeIncomplete = view.state === 'rebalancing' && !isGlobal && partition === undefined
+  // During a rebalance or a stop only some partitions may be open, so an existing key could appear to be missing.
+  const mayBeIncomplete = view.state !== 'running' && !isGlobal && partition === undefined
   if (!staleStores && (mayBeIncomplete || locals.some(({ role }) => role === 'restoring'))) {
     throw new QueryError('rebalancing', `${subject} is being assigned or restored`)
   }

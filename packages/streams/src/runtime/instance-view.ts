@@ -36,6 +36,8 @@ export interface InstanceView {
   readonly host: HostInfo | undefined
   /** True until the application is known to have caught up once. Its stores may then have only a part of the input. */
   readonly isCatchingUp?: boolean
+  /** True while a stopping instance waits for its calls. It still owns its tasks, so no other instance can answer for them. */
+  readonly isFinishingCalls?: boolean
   /** `onlyPartition` leaves out the other partitions of a store that is not global. */
   localStores(name: string, onlyPartition?: number): LocalStore[]
   hosts(): readonly HostPartitions[]

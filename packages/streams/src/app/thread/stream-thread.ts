@@ -56,6 +56,7 @@ export class StreamThread {
   #output: Output | undefined
   #lastChange: GroupChange['kind'] | undefined
   #isStopping = false
+  #isFinishingCalls = false
   #lagDueMs = 0
   #failingSinceMs: number | undefined
 
@@ -83,6 +84,11 @@ export class StreamThread {
     return this.#failingSinceMs
   }
 
+  /** True while a stopping thread waits for its calls, with its tasks still running. */
+  get isFinishingCalls(): boolean {
+    return this.#isFinishingCalls
+  }
+
   /** True if other members may own the active tasks, which the thread cannot close while it waits for a broker. */
   get hasLostTasks(): boolean {
     return this.#parts.group.change?.kind === 'lost'
@@ -94,7 +100,12 @@ export class StreamThread {
     try {
       this.#parts.group.join()
       while (!this.#isStopping) await this.#runOnce().catch((error: unknown) => this.#recover(error))
-      if (this.callQueues.size > 0) await this.#finishCalls()
+      if (this.callQueues.size > 0) {
+        this.#isFinishingCalls = true
+        await this.#finishCalls().finally(() => {
+          this.#isFinishingCalls = false
+        })
+      }
       await this.#commitOrRollBack()
       await this.tasks.closeAll({ isCommitted: true })
     } catch (error) {
