@@ -70,10 +70,14 @@ it('fails on a log line or a warning, unless Node announces a deprecation', asyn
 })
 
 it('prints a failure once, with its file, while that file still runs', async () => {
+  // Vitest throttles a file's results, and can hold the last one until the next update. An annotation sends those that wait.
   using clone = new TemporaryClone(
     oneFile(`import { existsSync } from 'node:fs'
       it('fails', () => { throw new Error('broken') })
-      it('waits', () => expect.poll(() => existsSync(import.meta.dirname + '/seen'), { timeout: 60_000 }).toBe(true), 90_000)`),
+      it('waits', async ({ annotate }) => {
+        await annotate('waiting')
+        await expect.poll(() => existsSync(import.meta.dirname + '/seen'), { timeout: 60_000 }).toBe(true)
+      }, 90_000)`),
   )
   const failures: string[] = []
   const print = (line: string) => {
