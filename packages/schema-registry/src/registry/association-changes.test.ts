@@ -76,7 +76,7 @@ it('protects an associated subject from deletion, and deletes it with the associ
   put(state, topic('orders', { subject: 'a', lifecycle: 'STRONG' }))
   expect(rejection(() => deleteSubject(state, 'a', { permanent: false }))).toBe('subjectAssociated')
   expect(rejection(() => deleteVersion(state, 'a', { version: '1', permanent: false }))).toBe('subjectAssociated')
-  const all = { resourceType: 'topic', associationTypes: [] }
+  const all = { resourceType: 'topic', associationTypes: [], authorize() {} }
   expect(rejection(() => dissociate(state, 'none', { ...all, cascade: false }))).toBe('associationNotFound')
   apply(state, dissociate(state, 'id of orders', { ...all, cascade: true }))
   expect([state.associations.ofSubject('a'), state.subjects({ deleted: true })]).toEqual([[], []])

@@ -4,10 +4,11 @@ import {
   associationTombstone,
   guidOfAssociation,
   type Lifecycle,
+  topicSubjectOf,
 } from './association.ts'
 import type { SchemaRequest } from './candidate.ts'
 import type { Change } from './records.ts'
-import { RegistryError } from './registry-error.ts'
+import { type Mention, RegistryError } from './registry-error.ts'
 import { eraseSubject } from './schemas.ts'
 import type { RegistryState } from './state.ts'
 import { checkSubject, inContext } from './subject.ts'
@@ -122,8 +123,10 @@ function associationOf(
   const subject = requested.subject ?? old?.subject ?? subjectOf(request, requested)
   const isWithoutSchema = requested.schema === undefined || isRegistered
   if (isWithoutSchema && !state.versionsOf(subject).some(({ isDeleted }) => !isDeleted)) {
-    const text = `Subject ${subject} has no schema, and the association does not include one`
-    throw new RegistryError('noActiveVersion', text)
+    throw new RegistryError(
+      'noActiveVersion',
+      (mention) => `The subject, ${mention(subject, subject)}, has no schema, and the association does not include one`,
+    )
   }
   const frozen = requested.frozen ?? old?.frozen ?? false
   const lifecycle = requested.lifecycle ?? old?.lifecycle ?? (frozen ? 'STRONG' : 'WEAK')
@@ -154,20 +157,29 @@ function checkUpdate(
   next: Association,
   { mayUpdate, mayChangeFrozen }: { readonly mayUpdate: boolean; readonly mayChangeFrozen: boolean },
 ): void {
-  const what = `The ${old.associationType} of ${old.resourceName} is associated with subject ${old.subject}`
-  if (!mayUpdate) throw new RegistryError('resourceAssociated', `${what} already`)
-  if (old.subject !== next.subject) throw invalid(`"subject" cannot change: ${what}`)
-  if (old.frozen && !mayChangeFrozen) throw new RegistryError('associationFrozen', `${what}, and frozen`)
+  const what = (mention: Mention) =>
+    `The ${old.associationType} of ${old.resourceName} is associated with ${mention(old.subject, `subject ${old.subject}`)}`
+  if (!mayUpdate) throw new RegistryError('resourceAssociated', (mention) => `${what(mention)} already`)
+  if (old.subject !== next.subject) {
+    throw new RegistryError(
+      'invalidAssociation',
+      (mention) => `Invalid association: "subject" cannot change: ${what(mention)}`,
+    )
+  }
+  if (old.frozen && !mayChangeFrozen) {
+    throw new RegistryError('associationFrozen', (mention) => `${what(mention)}, and frozen`)
+  }
 }
 
 /** Checks that a subject whose association with a topic has the `STRONG` lifecycle has no other association. */
 function checkOthers(state: RegistryState, next: Association, isSame: (one: Association) => boolean): void {
   const [other, ...others] = state.associations.ofSubject(next.subject).filter((one) => !isSame(one))
   if (other === undefined) return
-  const what = `Subject ${next.subject} is associated with the ${other.associationType} of ${other.resourceName} already`
+  const what = (mention: Mention) =>
+    `The subject, ${mention(next.subject, next.subject)}, is associated with the ${other.associationType} of a topic already, ${mention(topicSubjectOf(other), other.resourceName)}`
   if (next.lifecycle === 'STRONG') throw new RegistryError('subjectAssociated', what)
   if ([other, ...others].some(({ lifecycle }) => lifecycle === 'STRONG')) {
-    throw new RegistryError('subjectStronglyAssociated', `${what}, and belongs to it`)
+    throw new RegistryError('subjectStronglyAssociated', (mention) => `${what(mention)}, and belongs to it`)
   }
 }
 
@@ -177,19 +189,22 @@ export interface Dissociation {
   readonly associationTypes: readonly string[]
   /** Whether to also permanently delete the subjects of strong associations. */
   readonly cascade: boolean
+  /** Throws if the caller may not delete an association. It runs first, because the other errors describe it. */
+  readonly authorize: (association: Association) => void
 }
 
 /** Deletes a resource's associations. The response lists the deleted ones. */
 export function dissociate(
   state: RegistryState,
   resourceId: string,
-  { resourceType, associationTypes: types, cascade }: Dissociation,
+  { resourceType, associationTypes: types, cascade, authorize }: Dissociation,
 ): Change<readonly Association[]> {
   const found = state.associations
     .ofResourceId(resourceId)
     .filter((one) => one.resourceType === resourceType && (types.length === 0 || types.includes(one.associationType)))
   if (found.length === 0)
     throw new RegistryError('associationNotFound', `Resource ${resourceId} has no such association`)
+  for (const association of found) authorize(association)
   const frozen = found.find((one) => one.frozen && !cascade)
   if (frozen !== undefined) {
     const text = `The ${frozen.associationType} of ${frozen.resourceName} is associated with subject ${frozen.subject}, and frozen`

@@ -122,3 +122,8 @@ function remove(index: Map<string, Set<string>>, name: string, id: string): void
   const ids = index.get(name)
   if (ids?.delete(id) === true && ids.size === 0) index.delete(name)
 }
+
+/** The subject that the topic would use without the association. The permissions on it stand for those on the topic. */
+export function topicSubjectOf(association: Pick<Association, 'resourceName' | 'associationType'>): string {
+  return `${association.resourceName}-${association.associationType}`
+}

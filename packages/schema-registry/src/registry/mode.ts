@@ -59,8 +59,11 @@ export function changeMode(
   const versions = versionsIn(state, subject)
   const live = versions.find(({ isDeleted }) => !isDeleted)
   if (live !== undefined) {
-    const text = `${formatScope(subject)} has schemas, such as subject ${live.subject}; delete them, or use force=true`
-    throw new RegistryError('notPermitted', text)
+    throw new RegistryError(
+      'notPermitted',
+      (mention) =>
+        `${formatScope(subject)} has schemas, such as ${mention(live.subject, `subject ${live.subject}`)}; delete them, or use force=true`,
+    )
   }
   const deleted = new Set(versions.map((version) => version.subject))
   // Without tombstones, compaction would keep the versions, and they could claim the IDs of imported schemas.

@@ -42,17 +42,33 @@ export const errorCodes = {
 
 export type RegistryErrorName = keyof typeof errorCodes
 
+/** Returns `text`, which names something of `subject`, or a placeholder if the client may not read that subject. */
+export type Mention = (subject: string, text: string) => string
+
 /** An error for a request that the registry rejects. Its message is sent to the client. */
 export class RegistryError extends Error {
   readonly errorName: RegistryErrorName
+  readonly #format: (mention: Mention) => string
 
-  constructor(errorName: RegistryErrorName, message: string, options?: ErrorOptions) {
-    super(message, options)
+  /** A message that names a subject or topic that the request did not name must be a function. */
+  constructor(errorName: RegistryErrorName, message: string | ((mention: Mention) => string), options?: ErrorOptions) {
+    const format = typeof message === 'string' ? () => message : message
+    super(
+      format((_subject, text) => text),
+      options,
+    )
     this.name = 'RegistryError'
     this.errorName = errorName
+    this.#format = format
   }
 
   get code(): number {
     return errorCodes[this.errorName]
+  }
+
+  /** Returns this error without the names that lists would hide from the client. */
+  forReader(mayRead: (subject: string) => boolean): RegistryError {
+    const message = this.#format((subject, text) => (mayRead(subject) ? text : 'one that you may not read'))
+    return message === this.message ? this : new RegistryError(this.errorName, message)
   }
 }

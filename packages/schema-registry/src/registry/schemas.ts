@@ -1,4 +1,5 @@
 import { guidOf } from '@ottla/serdes/schemas'
+import { topicSubjectOf } from './association.ts'
 import { type Candidate, checkNew, parseCandidate, type SchemaRequest, withInheritedFields } from './candidate.ts'
 import { incompatibilities } from './compatibility.ts'
 import { configOf } from './config.ts'
@@ -13,10 +14,13 @@ import {
   subjectDeletion,
   type TopicRecord,
 } from './records.ts'
-import { RegistryError } from './registry-error.ts'
+import { type Mention, RegistryError } from './registry-error.ts'
 import type { RegistryState } from './state.ts'
 import { checkSubject, contextOf, DEFAULT_CONTEXT } from './subject.ts'
 import { hasTagChanges, retagged, VERSION_PROPERTY, withVersion } from './tags.ts'
+
+/** A record carries its schema's ID as an int32. */
+const ID_MAX = 0x7fff_ffff
 
 /** Registers a schema under a subject. If the subject already has it, returns the existing version. */
 export function register(state: RegistryState, subject: string, request: SchemaRequest): Change<SchemaVersion> {
@@ -51,6 +55,10 @@ export function register(state: RegistryState, subject: string, request: SchemaR
     throw new RegistryError('incompatible', text)
   }
   const id = state.idFor(contextOf(subject), candidate.guid)
+  if (id > ID_MAX) {
+    const text = `This context has no IDs left, because a schema has had the largest one, ${ID_MAX}. Register new schemas in another context, or import them with free IDs`
+    throw new RegistryError('notPermitted', text)
+  }
   const added = versionOf(candidate, { subject, version: next, id })
   // The new version replaces soft-deleted versions of the same schema, unless they are referenced.
   const replaced = all.filter((one) => one.id === id && state.referencesTo(subject, one.version).length === 0)
@@ -64,13 +72,19 @@ function importVersion(
   subject: string,
   { request, id }: { readonly request: SchemaRequest; readonly id: number },
 ): Change<SchemaVersion> {
+  if (!Number.isInteger(id) || id > ID_MAX) {
+    throw new RegistryError('invalidSchema', `The id ${id} is not an integer from 1 to ${ID_MAX}`)
+  }
   const candidate = parseCandidate(state, subject, request)
   const [holder] = state.byId(contextOf(subject), id)
   // The other registry may have used one ID for two schemas with the same text but different types.
   const guids = [candidate.guid, guidOf(candidate.schema, candidate.references, candidate)]
   if (holder !== undefined && !guids.includes(holder.guid)) {
-    const text = `Id ${id} belongs to another schema, that of version ${holder.version} of subject ${holder.subject}`
-    throw new RegistryError('notPermitted', text)
+    throw new RegistryError(
+      'notPermitted',
+      (mention) =>
+        `Id ${id} belongs to another schema, ${mention(holder.subject, `that of version ${holder.version} of subject ${holder.subject}`)}`,
+    )
   }
   const { version: given } = request
   const last = state.versionsOf(subject).at(-1)?.version ?? 0
@@ -102,8 +116,11 @@ function newContext(state: RegistryState, subject: string) {
 export function deleteContext(state: RegistryState, context: string): Change<undefined> {
   const [subject] = state.subjects({ deleted: true }).filter((one) => contextOf(one) === context)
   if (subject !== undefined) {
-    const text = `Context ${context} has subjects, such as ${subject}; delete them permanently first`
-    throw new RegistryError('contextNotEmpty', text)
+    throw new RegistryError(
+      'contextNotEmpty',
+      (mention) =>
+        `Context ${context} has subjects, such as ${mention(subject, subject)}; delete them permanently first`,
+    )
   }
   const isThere = state.contexts().includes(context) && context !== DEFAULT_CONTEXT
   return { records: isThere ? [contextRecord(context, false)] : [], answer: undefined }
@@ -213,9 +230,13 @@ export function eraseSubject(state: RegistryState, subject: string): readonly To
 function checkNotAssociated(state: RegistryState, subject: string): void {
   const [association] = state.associations.ofSubject(subject)
   if (association === undefined) return
-  const { associationType, resourceName, resourceId } = association
-  const text = `Subject ${subject} is associated with the ${associationType} of ${resourceName}; delete the association first (resource ${resourceId})`
-  throw new RegistryError('subjectAssociated', text)
+  throw new RegistryError('subjectAssociated', (mention) => {
+    const topic = mention(
+      topicSubjectOf(association),
+      `${association.resourceName} (resource ${association.resourceId})`,
+    )
+    return `Subject ${subject} is associated with the ${association.associationType} of a topic, ${topic}; delete the association first`
+  })
 }
 
 /** Deletes a subject. The response lists the deleted versions. A permanent delete requires a soft delete first. */
@@ -280,9 +301,12 @@ function settingsTombstones(state: RegistryState, subject: string) {
 }
 
 function referenced(what: string, by: readonly SchemaVersion[]): RegistryError {
-  const names = by.slice(0, 10).map(({ subject, version }) => `${subject} version ${version}`)
-  const text = `${what} is referenced by ${names.join(', ')}; delete that first`
-  return new RegistryError('referenced', text)
+  const list = (mention: Mention) =>
+    new Set(by.slice(0, 10).map(({ subject, version }) => mention(subject, `${subject} version ${version}`)))
+  return new RegistryError(
+    'referenced',
+    (mention) => `${what} is referenced by ${[...list(mention)].join(', ')}; delete that first`,
+  )
 }
 
 export function parseVersion(version: string): number | 'latest' {

@@ -1,5 +1,6 @@
+import { HttpError } from '@ottla/http-server'
 import { HttpResponse } from '@ottla/http-server/api'
-import type { Association } from '../registry/association.ts'
+import { type Association, topicSubjectOf } from '../registry/association.ts'
 import { associate, dissociate, parseAssociations, subjectOf } from '../registry/association-changes.ts'
 import type { SchemaVersion } from '../registry/records.ts'
 import { RegistryError } from '../registry/registry-error.ts'
@@ -7,7 +8,7 @@ import { register } from '../registry/schemas.ts'
 import { checkContext, DEFAULT_CONTEXT } from '../registry/subject.ts'
 import type { SchemaRegistry } from '../schema-registry.ts'
 import { type Call, isSet, listOf, page, type Route, type Routes } from './call.ts'
-import { checkMayWrite, checkReferences, mayRead } from './guarded.ts'
+import { checkMayImportId, checkMayWrite, checkReferences, mayRead } from './guarded.ts'
 import type { Responses } from './responses.ts'
 
 type Fields = Readonly<Record<string, unknown>>
@@ -25,6 +26,7 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
     for (const requested of request.associations) {
       checkMayAssociate(call, { ...request, ...requested, subject: subjectOf(request, requested) })
       checkReferences(call, subjectOf(request, requested), requested.schema?.references)
+      checkMayImportId(call, state, subjectOf(request, requested), requested.schema?.id)
     }
     // Validate first, so that no schema is registered for an association that would then be rejected.
     await registry.change(() => {
@@ -57,8 +59,12 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
         resourceType: String(query.resourceType ?? 'topic'),
         associationTypes: listOf(query.associationType),
         cascade: isSet(call.query, 'cascadeLifecycle'),
+        authorize: (association) => {
+          if (!isVisible(call, association))
+            throw new HttpError(403, `This user is not authorized to delete the associations of ${resourceId}`)
+          checkMayAssociate(call, association)
+        },
       })
-      for (const association of change.answer) checkMayAssociate(call, association)
       return { records: isSet(call.query, 'dryRun') ? [] : change.records, answer: undefined }
     })
   /** Handles one request of a batch. All of its operations must have the same `opType`. */
@@ -76,7 +82,10 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
 
   return {
     'GET /associations/subjects/:subject': (call) =>
-      list(call, state.associations.ofSubject(call.params.subject ?? '')),
+      list(
+        call,
+        state.associations.ofSubject(call.params.subject ?? '').filter((one) => isVisible(call, one)),
+      ),
     'GET /associations/resources/:id': (call) => list(call, state.associations.ofResourceId(call.params.id ?? '')),
     // The router requires parameters at the same position to have the same name, so `:id` is the namespace here.
     'GET /associations/resources/:id/:name': (call) => {
@@ -113,15 +122,19 @@ export function associationRoutes(registry: SchemaRegistry, answers: Responses):
 /** Serializers follow an association, so it needs the permission to change the topic's own subject too. */
 function checkMayAssociate(
   call: Call,
-  { subject, resourceName, associationType }: Pick<Association, 'subject' | 'resourceName' | 'associationType'>,
+  association: Pick<Association, 'subject' | 'resourceName' | 'associationType'>,
 ): void {
-  checkMayWrite(call, subject)
-  checkMayWrite(call, `${resourceName}-${associationType}`)
+  checkMayWrite(call, association.subject)
+  checkMayWrite(call, topicSubjectOf(association))
+}
+
+function isVisible(call: Call, association: Association): boolean {
+  return mayRead(call, association.subject) && mayRead(call, topicSubjectOf(association))
 }
 
 /** Runs a batch. Each request gets its own result, so that a rejected request does not fail the others. */
-async function batch({ body }: Call, run: (request: Fields) => Promise<unknown>): Promise<HttpResponse> {
-  const { requests } = body
+async function batch(call: Call, run: (request: Fields) => Promise<unknown>): Promise<HttpResponse> {
+  const { requests } = call.body
   if (!Array.isArray(requests) || requests.length > BATCH_MAX) {
     throw new RegistryError('invalidAssociation', `"requests" has to be a list of at most ${BATCH_MAX} requests`)
   }
@@ -131,7 +144,8 @@ async function batch({ body }: Call, run: (request: Fields) => Promise<unknown>)
       results.push({ result: await run((request ?? {}) as Fields) })
     } catch (error) {
       if (!(error instanceof RegistryError)) throw error
-      results.push({ error: { error_code: error.code, message: error.message } })
+      const { code, message } = error.forReader((subject) => mayRead(call, subject))
+      results.push({ error: { error_code: code, message } })
     }
   }
   return new HttpResponse(207, JSON.stringify({ results }))

@@ -4,11 +4,14 @@ import type { Rights } from '../access/access.ts'
 import { describeNeeded } from '../access/broker-rights.ts'
 import type { Operation } from '../access/users-file.ts'
 import { RegistryError } from '../registry/registry-error.ts'
-import { inContextOf } from '../registry/subject.ts'
+import type { RegistryState } from '../registry/state.ts'
+import { contextOf, DEFAULT_CONTEXT, inContext, inContextOf } from '../registry/subject.ts'
 import { type Call, isSet, type Route, type Routes } from './call.ts'
 
 /** POST routes that only read. */
 const questions = /^POST (\/subjects\/:subject|\/compatibility\/.*|\/)$/
+
+const SHARED_ID_MAX = 2 ** 30
 
 /** Adds authorization checks to routes. A subject that the user may not read appears not to exist. */
 export function guarded(routes: Routes): Routes {
@@ -17,7 +20,15 @@ export function guarded(routes: Routes): Routes {
       name,
       (call) => {
         check(name, call)
-        return route(call)
+        const hide = (error: unknown) => {
+          throw error instanceof RegistryError ? error.forReader((subject) => mayRead(call, subject)) : error
+        }
+        try {
+          const result = route(call)
+          return result instanceof Promise ? result.catch(hide) : result
+        } catch (error) {
+          return hide(error)
+        }
       },
     ]),
   )
@@ -60,6 +71,25 @@ export function mayRead({ rights }: Call, subject: string): boolean {
 
 export function checkMayWrite({ rights }: Call, subject: string): void {
   if (rights !== undefined) demand(rights, 'Write', `Subject:${subject}`, `subject ${subject}`)
+}
+
+/**
+ * New IDs follow the highest one of their context. So only the context's administrator may import one that leaves
+ * fewer than half of all IDs to the other users.
+ */
+export function checkMayImportId({ rights }: Call, state: RegistryState, subject: string, id: unknown): void {
+  const context = contextOf(subject)
+  if (rights === undefined || typeof id !== 'number' || id <= Math.max(state.lastId(context), SHARED_ID_MAX)) return
+  demand(rights, 'Write', `Config:${inContext('', context)}`, `IDs above ${SHARED_ID_MAX}, which all users need`)
+}
+
+/** Omits the contexts in which the user may read neither a subject nor the config. */
+export function selectVisibleContexts(call: Call, state: RegistryState): readonly string[] {
+  const { rights } = call
+  if (rights === undefined) return state.contexts()
+  const readable = state.subjects({ deleted: true }).filter((subject) => mayRead(call, subject))
+  const used = new Set([DEFAULT_CONTEXT, ...readable.map(contextOf)])
+  return state.contexts().filter((context) => used.has(context) || rights('Read', `Config:${inContext('', context)}`))
 }
 
 /** Omits the names that the user may not read. A cluster link sets `requireAll`, to learn that its copy is incomplete. */

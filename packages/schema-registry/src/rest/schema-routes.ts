@@ -7,7 +7,7 @@ import { checkContext, contextOf, inContextOf } from '../registry/subject.ts'
 import type { SchemaStore } from '../schema-registry.ts'
 import { type Call, isSet, page, type Routes } from './call.ts'
 import { formatAsRequested, requestedTags } from './format.ts'
-import { mayRead } from './guarded.ts'
+import { mayRead, selectVisibleContexts } from './guarded.ts'
 import type { Responses } from './responses.ts'
 
 /** The default page size, as in Confluent's registry. */
@@ -53,7 +53,7 @@ export function schemaRoutes(registry: SchemaStore, answers: Responses): Routes 
   return {
     'GET /': () => ({}),
     'POST /': () => ({}),
-    'GET /contexts': ({ query }) => page(query, state.contexts()),
+    'GET /contexts': (call) => page(call.query, selectVisibleContexts(call, state)),
     'DELETE /contexts/:context': ({ params: { context = '' } }) =>
       registry.change(() => deleteContext(state, checkContext(context))),
     'GET /schemas': (call) => {

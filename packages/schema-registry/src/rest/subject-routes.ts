@@ -13,7 +13,7 @@ import { tagVersion } from '../registry/tag-version.ts'
 import type { SchemaStore } from '../schema-registry.ts'
 import { type Call, isSet, listOf, page, type Routes } from './call.ts'
 import { formatAsRequested, requestedTags } from './format.ts'
-import { selectReadable } from './guarded.ts'
+import { checkMayImportId, selectReadable } from './guarded.ts'
 import type { Responses } from './responses.ts'
 
 export function subjectRoutes(registry: SchemaStore, answers: Responses): Routes {
@@ -72,7 +72,10 @@ export function subjectRoutes(registry: SchemaStore, answers: Responses): Routes
         wanted.map(({ version, isDeleted }) => (isSigned && isDeleted ? -version : version)),
       )
     },
-    'POST /subjects/:subject/versions': async ({ params: { subject = '' }, query, body }) => {
+    'POST /subjects/:subject/versions': async (call) => {
+      const { params, query, body } = call
+      const { subject = '' } = params
+      checkMayImportId(call, state, subject, body.id)
       const request = requestOf(query, body)
       const registered = await registry.change(() => register(state, subject, request))
       // Use the stored version, because only a record read back from the topic has a timestamp.
