@@ -374,8 +374,8 @@ async function prepareSource(
 ): Promise<Prepared> {
   const { source, old, parts, properties, warnings } = await inferSource(statement, text, context, cluster)
   if (old !== undefined) {
-    checkSourceReplacement(old, source, context.catalog, statement.position)
-    for (const warning of warnOfEarlierTypes(old, source, context.catalog)) warnings.push(warning)
+    checkSourceReplacement(old, source, context, statement.position)
+    for (const warning of warnOfEarlierTypes(old, source, context)) warnings.push(warning)
   }
   const listed = (['key', 'value'] as const).filter((part) => parts[part].inferred.length === 0)
   const effects = [
@@ -427,15 +427,15 @@ async function prepareCreateAs(
   if (swapped !== undefined && oldSource === undefined && !properties.has('KAFKA_TOPIC')) {
     throw new SqlError(
       'invalid-topic',
-      `The topic ${swapped.topic} has belonged to ${formatName(swapped.name)} since a swap.`,
+      `The topic ${swapped.topic} has belonged to another ${swapped.type.toLowerCase()} since a swap.`,
       {
         hint: 'Choose another name, or set KAFKA_TOPIC.',
       },
     )
   }
   if (oldSource !== undefined) {
-    checkSourceReplacement(oldSource, plan.target, context.catalog, position)
-    for (const warning of warnOfEarlierTypes(oldSource, plan.target, context.catalog)) warnings.push(warning)
+    checkSourceReplacement(oldSource, plan.target, context, position)
+    for (const warning of warnOfEarlierTypes(oldSource, plan.target, context)) warnings.push(warning)
   }
   if (oldQuery !== undefined) checkQueryReplacement(oldQuery, planned.query, position)
   await checkSourceTopics(planned, cluster)

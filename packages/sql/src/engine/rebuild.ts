@@ -48,7 +48,7 @@ export async function planRebuild(
   if (!isRebuildable(query.plan)) throw reject('its final results would be repeated')
   if (definition === undefined && topicsOf(query).join() !== topicsOf(old).join())
     throw reject('a source of its statement has been swapped', 'Add the query: REBUILD TABLE ... AS SELECT ...')
-  checkSourceReplacement(source, query.plan.target, context.catalog, position)
+  checkSourceReplacement(source, query.plan.target, context, position)
   const loss = await findLostHistory(query, old.id)
   if (loss !== undefined && !isPartial)
     throw reject(loss, 'REBUILD PARTIAL TABLE computes it from the remaining records, and deletes its other rows.')

@@ -64,6 +64,10 @@ export async function planTopic(
   }
   const existing = await cluster.describeTopic(name)
   if (existing !== undefined) {
+    if (wanted.RETENTION_MS !== undefined && existing.hiddenRetentionOf !== undefined) {
+      const text = `RETENTION_MS cannot be compared with that of the existing topic: ${describeHiddenRetention(name)}.`
+      throw new SqlError('invalid-topic', text, { hint: 'Grant that permission, or remove the property.' })
+    }
     const actual = { PARTITIONS: existing.partitions, REPLICAS: existing.replicas, RETENTION_MS: existing.retentionMs }
     for (const property of ['PARTITIONS', 'REPLICAS', 'RETENTION_MS'] as const) {
       const isFree =
@@ -87,7 +91,7 @@ export async function planTopic(
   }
   const retentionMs = cleanup === 'compact' ? undefined : (wanted.RETENTION_MS ?? defaults.retentionMs)
   if (cleanup !== 'compact' && retentionMs === undefined && defaults.hiddenRetentionOf !== undefined) {
-    const text = `The topic ${name} cannot inherit its retention: neither the SQL server's login nor yours has DescribeConfigs on the topic ${defaults.hiddenRetentionOf}.`
+    const text = `The topic ${name} cannot inherit its retention: ${describeHiddenRetention(defaults.hiddenRetentionOf)}.`
     throw new SqlError('invalid-topic', text, {
       hint: 'Grant that permission, or set RETENTION_MS in the WITH clause.',
     })
@@ -101,4 +105,8 @@ export async function planTopic(
   return [
     { kind: 'createTopic', topic: { name, partitions, replicas: replicas === -1 ? undefined : replicas, configs } },
   ]
+}
+
+function describeHiddenRetention(topic: string): string {
+  return `neither the SQL server's login nor yours has DescribeConfigs on the topic ${topic}`
 }

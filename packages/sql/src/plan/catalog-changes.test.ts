@@ -66,7 +66,7 @@ it.each([
   ],
   [
     'CREATE STREAM x AS SELECT * FROM s; ALTER STREAM x SWAP WITH s2; DROP STREAM x; CREATE STREAM x AS SELECT * FROM s',
-    '[invalid-topic] Line 1, column 1: The topic X has belonged to S2 since a swap. Choose another name, or set KAFKA_TOPIC.',
+    '[invalid-topic] Line 1, column 1: The topic X has belonged to another stream since a swap. Choose another name, or set KAFKA_TOPIC.',
   ],
   [
     "CREATE STREAM x AS SELECT * FROM s; ALTER STREAM x SWAP WITH s2; DROP STREAM x; CREATE STREAM x WITH (KAFKA_TOPIC='X') AS SELECT * FROM s",

@@ -9,6 +9,7 @@ import { PRIMITIVE_TYPES } from '../syntax/parse-type.ts'
 import type { StatementOf } from '../syntax/statement.ts'
 import { formatType } from '../types/sql-type.ts'
 import type { PlanContext } from './context.ts'
+import { isVisible, nameQueries } from './query-names.ts'
 import { checkColumns, toColumn } from './source-definition.ts'
 
 /** The outcome of a statement. It has no change if IF EXISTS or IF NOT EXISTS applied. */
@@ -29,7 +30,8 @@ function requireType(
   })
 }
 
-export function planDropSource(statement: StatementOf<'dropSource'>, { catalog }: PlanContext): Outcome {
+export function planDropSource(statement: StatementOf<'dropSource'>, context: PlanContext): Outcome {
+  const { catalog } = context
   const { name, position } = statement
   if (statement.ifExists && !catalog.sources.has(name)) return { message: `Source \`${name}\` does not exist.` }
   const source = catalog.requireSource(name, position)
@@ -42,8 +44,10 @@ export function planDropSource(statement: StatementOf<'dropSource'>, { catalog }
   }
   const users = [...catalog.readersOf(name), ...catalog.writersOf(name).filter(({ isInsert }) => isInsert)]
   if (users.length > 0) {
-    const hint = `First run ${users.map((query) => (query.isInsert ? `TERMINATE ${query.id};` : `DROP ${query.plan.target.type} ${formatName(query.sink)};`)).join(' ')}`
-    throw new SqlError('in-use', `${formatName(name)} is used by ${users.map(({ id }) => id).join(', ')}.`, {
+    const hint = !users.every((query) => isVisible(query, context))
+      ? 'Ask an administrator, whose DESCRIBE EXTENDED lists them all.'
+      : `First run ${users.map((query) => (query.isInsert ? `TERMINATE ${query.id};` : `DROP ${query.plan.target.type} ${formatName(query.sink)};`)).join(' ')}`
+    throw new SqlError('in-use', `${formatName(name)} is used by ${nameQueries(users, context)}.`, {
       position,
       hint,
     })
@@ -100,7 +104,8 @@ export function planAlterSource(statement: StatementOf<'alterSource'>, { catalog
   }
 }
 
-export function planSwapSources(statement: StatementOf<'swapSources'>, { catalog }: PlanContext): Outcome {
+export function planSwapSources(statement: StatementOf<'swapSources'>, context: PlanContext): Outcome {
+  const { catalog } = context
   const { name, otherName, position } = statement
   const [source, other] = [catalog.requireSource(name, position), catalog.requireSource(otherName, position)]
   requireType(source, statement, 'ALTER')
@@ -108,8 +113,9 @@ export function planSwapSources(statement: StatementOf<'swapSources'>, { catalog
     const problem = `${formatName(name)} can be swapped only with another ${source.type.toLowerCase()}.`
     throw new SqlError('wrong-source-type', problem, { position })
   }
-  const readers = catalog.readersOf(name).map(({ id }) => id)
-  const notice = readers.length === 0 ? '' : ` These queries still read ${source.topic}: ${readers.join(', ')}.`
+  const readers = catalog.readersOf(name)
+  const notice =
+    readers.length === 0 ? '' : ` These queries still read ${source.topic}: ${nameQueries(readers, context)}.`
   return {
     change: { kind: 'swapSources', names: [name, otherName] },
     message: `${formatName(name)} now has the topic ${other.topic}, and ${formatName(otherName)} has ${source.topic}.${notice}`,

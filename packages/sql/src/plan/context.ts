@@ -12,6 +12,8 @@ export const NOT_NULL_SETTING = 'ksql.table.exec.sink.not-null-enforcer'
 /** The inputs of the planner, besides the statement itself. */
 export interface PlanContext {
   readonly catalog: Catalog
+  /** The part of the catalog that messages may name. The default is all of it. */
+  readonly visible?: Catalog | undefined
   readonly functions: FunctionCatalog
   /** The server's settings with the request's overrides. */
   readonly settings: Readonly<Record<string, string>>

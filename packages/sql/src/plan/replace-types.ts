@@ -4,6 +4,7 @@ import type { PersistentQuery } from '../catalog/command.ts'
 import { listSteps, type Step } from '../catalog/query-plan.ts'
 import type { Column, Source } from '../catalog/source.ts'
 import { type Field, isSameType, type SqlType } from '../types/sql-type.ts'
+import { type Catalogs, nameQueries } from './query-names.ts'
 
 /** The steps that neither store a row nor make a key from it. */
 const PASSING_STEPS: readonly Step['kind'][] = ['source', 'read', 'stamp', 'filter', 'project', 'flatten']
@@ -32,12 +33,15 @@ export function findTypeDependent(name: string, catalog: Catalog): PersistentQue
 }
 
 /** Returns warnings for an accepted replacement. A query that copies all fields needs none: its own columns change. */
-export function warnOfEarlierTypes(old: Source, next: Source, catalog: Catalog): string[] {
+export function warnOfEarlierTypes(old: Source, next: Source, catalogs: Catalogs): string[] {
   if (old.columns.every(({ type }, index) => isSameType(type, next.columns[index]!.type))) return []
-  return catalog
+  return catalogs.catalog
     .readersOf(old.name)
     .filter(({ plan }) => !listSteps(plan.step).some((step) => step.kind === 'source' && step.copiesAll))
-    .map(({ id }) => `${id} reads the earlier types until its statement runs again with CREATE OR REPLACE`)
+    .map(
+      (query) =>
+        `${nameQueries([query], catalogs)} reads the earlier types until its statement runs again with CREATE OR REPLACE`,
+    )
 }
 
 /** An Avro record is read with the schema that it was written with, so it keeps its meaning. A table has stored rows. */

@@ -1,9 +1,9 @@
-import type { Catalog } from '../catalog/catalog.ts'
 import { isFlinkPlan, isTableStep, listSteps, type QueryPlan, type Step, type StepOf } from '../catalog/query-plan.ts'
 import { formatColumns, type Source } from '../catalog/source.ts'
 import { skipRowSteps } from '../catalog/volatility.ts'
 import { type Position, SqlError } from '../errors.ts'
 import { formatName } from '../syntax/format-expression.ts'
+import { type Catalogs, isVisible, nameQueries } from './query-names.ts'
 import { findJoinProblem } from './replace-join.ts'
 import { findTypeDependent, widenColumns } from './replace-types.ts'
 
@@ -28,10 +28,13 @@ export function describeSwap({ type, name }: Pick<Source, 'type' | 'name'>): str
 }
 
 /** Checks that a source can replace another without changing the meaning of the records in their topic. */
-export function checkSourceReplacement(old: Source, next: Source, catalog: Catalog, position: Position): void {
-  const readers = catalog.readersOf(old.name).map(({ id }) => id)
+export function checkSourceReplacement(old: Source, next: Source, catalogs: Catalogs, position: Position): void {
+  const { catalog } = catalogs
+  const readers = catalog.readersOf(old.name)
   const moveReaders =
-    readers.length > 0 ? ` Before the DROP, build the queries that read it again too: ${readers.join(', ')}.` : ''
+    readers.length > 0
+      ? ` Before the DROP, build the queries that read it again too: ${nameQueries(readers, catalogs)}.`
+      : ''
   const reject = (problem: string) =>
     new SqlError('invalid-replace', `${formatName(old.name)} cannot be replaced, because ${problem}`, {
       position,
@@ -64,7 +67,10 @@ export function checkSourceReplacement(old: Source, next: Source, catalog: Catal
     throw reject(`only value columns may be added, at the end. It has ${formatColumns(old.columns)}.`)
   }
   const dependent = widened === formatColumns(old.columns) ? undefined : findTypeDependent(old.name, catalog)
-  if (dependent !== undefined) throw reject(`the query ${dependent.id} depends on its present types.`)
+  if (dependent === undefined) return
+  throw reject(
+    `${isVisible(dependent, catalogs) ? 'the query ' : ''}${nameQueries([dependent], catalogs)} depends on its present types.`,
+  )
 }
 
 /** Checks that a query can continue with the offsets and stores of another. Only filters and projections may differ. */

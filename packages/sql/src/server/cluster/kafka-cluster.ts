@@ -35,10 +35,14 @@ export class KafkaCluster implements Cluster {
     const partitions = (await describeTopic(this.#client, name))?.partitions
     if (partitions === undefined) return undefined
     const size = { partitions: partitions.length, replicas: partitions[0]?.replicas.length ?? 1 }
-    for (const { admin } of [this.#own, this.#client]) {
-      const outcomes = await admin.configs.describe([{ type: 'topic', name }], { names: ['retention.ms'] })
-      if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED') continue
-      const retention = outcomes[0]?.error === undefined ? outcomes[0]?.settings[0]?.value : undefined
+    for (const client of [this.#own, this.#client]) {
+      // One broker may not yet know a topic that another has listed.
+      const described = await client.retrying(async () => {
+        const outcomes = await client.admin.configs.describe([{ type: 'topic', name }], { names: ['retention.ms'] })
+        return outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED' ? undefined : succeeded(outcomes)[0]
+      })
+      if (described === undefined) continue
+      const retention = described.settings[0]?.value
       return {
         ...size,
         retentionMs: retention == null ? undefined : Math.min(Number(retention), Number.MAX_SAFE_INTEGER),

@@ -58,7 +58,7 @@ async function findLostInput(
     if (outcomes[0]?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED')
       throw new ServiceError(
         'deniedByKafka',
-        "The SQL server's login needs DescribeConfigs on the sources' topics, to check that they are not compacted.",
+        `The SQL server's login needs DescribeConfigs on the topic ${topic}, to check that it is not compacted.`,
       )
     const [configs] = succeeded(outcomes)
     if (configs?.settings[0]?.value?.includes('compact'))

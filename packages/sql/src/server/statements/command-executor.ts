@@ -28,6 +28,7 @@ import type { Entity } from './entity.ts'
 import { listQueryWarnings, withFlinkGuarantee } from './flink-guarantee.ts'
 import type { Session } from './session.ts'
 import { TopicDeletions } from './topic-deletions.ts'
+import { viewForCommand } from './visibility.ts'
 
 /** The settings that name a topic to which a query writes the records that it skips. */
 const SIDE_TOPICS = [
@@ -149,6 +150,7 @@ export class CommandExecutor {
     }
     const given = {
       ...session.toPlanContext(context, catalog, sequence),
+      visible: await viewForCommand(statement, catalog, context, session.caller),
       findLostHistory: session.saved ? undefined : findLoss,
     }
     const planContext = 'select' in statement && statement.select ? await withFlinkGuarantee(given, context) : given

@@ -24,6 +24,17 @@ export async function viewCatalog(catalog: Catalog, access: Access, caller: SqlC
   return catalog.restrictTo(await access.permissions.filterDescribable(caller, topics))
 }
 
+/** Returns what the messages of a command may name. Only a change of an existing stream or table mentions its queries. */
+export function viewForCommand(
+  statement: Statement,
+  catalog: Catalog,
+  access: Access,
+  caller: SqlCaller,
+): Promise<Catalog | undefined> {
+  const isChange = listChangedNames(statement).some((name) => catalog.sources.has(name))
+  return isChange ? viewCatalog(catalog, access, caller) : Promise.resolve(undefined)
+}
+
 /** Rejects a statement that uses a hidden stream, table or query. Plans and later errors would show its topics and columns. */
 export async function requireVisible(
   statement: Statement,
