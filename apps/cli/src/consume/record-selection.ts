@@ -1,5 +1,7 @@
+import { isUtf8 } from 'node:buffer'
 import type { ConsumedRecord } from '@ottla/client'
 import { createBuiltInDecoder, matchPrimitive, type PrimitiveType, someJson } from '@ottla/record-io'
+import { matchJson, someSpelling } from '@ottla/record-io/internal/json-spelling'
 import type { ClusterAccess } from '../connection/cluster-access.ts'
 import { counted } from '../output/amounts.ts'
 import { printable } from '../output/printable.ts'
@@ -23,6 +25,9 @@ export interface SelectionOptions extends ClusterAccess, BareSchemas {
   readonly isAvroReadable?: boolean
 }
 
+const BACKSLASH = 0x5c
+const JSON_STARTS = Buffer.from('"[{')
+
 /** Returns the matching records, with keys and values decoded to JSON if they have schemas. */
 export type Select = (records: readonly ConsumedRecord[]) => Promise<readonly ShownRecord[]>
 
@@ -34,10 +39,11 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
   const { key, grep, filter: expression, registry, keyType, valueType, readable = false } = options
   const decode = await createBuiltInDecoder({ keyType, valueType, internalTopics: readable, compactRows: readable })
   const isTypedKey = key && keyType && matchPrimitive(String(key), keyType)
+  const isJsonKey = matchJson(String(key))
   const filter = expression === undefined ? undefined : await compiled(expression)
   if (expression !== undefined && seemsToAssign(expression)) printNotice('--filter: a single = assigns; == compares')
   const matches = (record: ShownRecord) =>
-    (key === undefined || (isTypedKey ? isTypedKey(record.key) : hasKey(record, key))) &&
+    (key === undefined || (isTypedKey ? isTypedKey(record.key) : hasKey(record, key, isJsonKey))) &&
     (grep === undefined || contains(record, grep)) &&
     (filter === undefined || filter.matches(record))
   const chosen = (records: readonly ShownRecord[]) => (isSelective(options) ? records.filter(matches) : records)
@@ -85,15 +91,23 @@ export function isSelective({ key, grep, filter }: SelectionOptions): boolean {
   return key !== undefined || grep !== undefined || filter !== undefined
 }
 
-function hasKey(record: ShownRecord, wanted: Buffer): boolean {
-  if (record.key !== null && wanted.equals(record.key)) return true
-  return someJson(record, 'key', (json) => json === String(wanted) || json === JSON.stringify(String(wanted)))
+function hasKey(record: ShownRecord, wanted: Buffer, isJsonKey: (json: string) => boolean): boolean {
+  const key = record.key && bufferOf(record.key)
+  if (key !== null && (wanted.equals(key) || (JSON_STARTS.includes(key[0] ?? 0) && isJsonKey(key.toString()))))
+    return true
+  return someJson(record, 'key', isJsonKey)
 }
 
 function contains(record: ShownRecord, wanted: Buffer): boolean {
-  const isIn = (bytes: Uint8Array | null) => bytes !== null && bufferOf(bytes).includes(wanted)
+  const isInJson = (json: string) => someSpelling(json, (text) => text.includes(String(wanted)))
+  const isIn = (bytes: Uint8Array | null) => {
+    const buffer = bytes && bufferOf(bytes)
+    return (
+      buffer !== null &&
+      (buffer.includes(wanted) || (buffer.includes(BACKSLASH) && isUtf8(wanted) && isInJson(buffer.toString())))
+    )
+  }
   if (isIn(record.value) || isIn(record.key) || record.headers.some((header) => isIn(header.value))) return true
-  const isInJson = (json: string) => json.includes(String(wanted))
   return someJson(record, 'key', isInJson) || someJson(record, 'value', isInJson)
 }
 
