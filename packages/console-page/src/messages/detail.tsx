@@ -62,7 +62,11 @@ export function Detail({ topic, place }: { topic: string; place: string }) {
                     <p>Key, value and headers are copied byte for byte.</p>
                     <Field label="Topic" name="to" defaultValue={topic} required />
                   </Action>
-                  {isWhole(message) && <WriteMessage topic={topic} like={message} />}
+                  {message.key?.isCut || message.value?.isCut ? (
+                    <span class="faint">It is too large to edit here.</span>
+                  ) : (
+                    <WriteMessage topic={topic} like={message} />
+                  )}
                 </>
               )}
             </div>
@@ -80,17 +84,6 @@ export function Detail({ topic, place }: { topic: string; place: string }) {
       </Loaded>
     </section>
   )
-}
-
-/** Whether the form for writing messages can represent this message without losing any data. */
-function isWhole({ key, value, headers, headerCount }: Message): boolean {
-  const isLine = (text: string) => !/^\s|\s$|[\r\n]/.test(text)
-  const fits = (header: Message['headers'][number]) =>
-    header.value?.isCut === false &&
-    header.value.format !== 'hex' &&
-    isLine(header.value.text) &&
-    /^[^=\s]+$/.test(header.key)
-  return !key?.isCut && !value?.isCut && headers.length === headerCount && headers.every(fits)
 }
 
 function CompareButton({ id }: { id: string }) {

@@ -24,6 +24,8 @@ type Samples = ResultOf<'topic-schemas'>[Part]
 
 /** If `like` is set, the form is prefilled with that message. */
 export function WriteMessage({ topic, like }: { topic: string; like?: Message }) {
+  const lines = like?.headers.filter(({ isLine }) => isLine) ?? []
+  const otherCount = (like?.headerCount ?? 0) - lines.length
   const write = async (values: Values) => {
     const part = (name: Part) => {
       const chosen = values[`${name}Format`]
@@ -39,7 +41,9 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
     }
     if (values.valueFormat === undefined) throw new Error("The topic's schemas are still loading; try again")
     const headers = pairsOf(values.headers).map(([key, value]) => ({ key, value }))
-    const message = { key: part('key'), value: part('value'), headers }
+    const otherHeadersFrom =
+      like && values.otherHeaders === 'keep' ? { partition: like.partition, offset: like.offset } : undefined
+    const message = { key: part('key'), value: part('value'), headers, otherHeadersFrom }
     // Its producer may have had another partitioner, and a tombstone deletes a key only in its own partition.
     const hasSameKey = like !== undefined && message.key.format !== 'null' && message.key.text === like.key?.text
     const partition = numberOf(values.partition) ?? (hasSameKey ? like.partition : undefined)
@@ -60,8 +64,18 @@ export function WriteMessage({ topic, like }: { topic: string; like?: Message })
         name="headers"
         rows={2}
         placeholder="name=value, one on each line"
-        defaultValue={like?.headers.map(({ key, value }) => `${key}=${value?.text}`).join('\n') ?? ''}
+        defaultValue={lines.map(({ key, value }) => `${key}=${value?.text}`).join('\n')}
       />
+      {otherCount > 0 && (
+        <Choice
+          label={`${counted(otherCount, 'header')} that cannot be edited as one line of text`}
+          name="otherHeaders"
+          of={[
+            ['keep', 'Keep'],
+            ['remove', 'Remove'],
+          ]}
+        />
+      )}
     </Action>
   )
 }
@@ -106,7 +120,13 @@ function Formats({ like, schemas }: { like: Message | undefined; schemas?: Resul
         of={[...formatsOf('value'), ['null', 'Tombstone']]}
         initial={like?.value === null ? 'null' : initialOf('value')}
       />
-      <Field label="Partition" name="partition" type="number" min={0} placeholder="by key" />
+      <Field
+        label="Partition"
+        name="partition"
+        type="number"
+        min={0}
+        placeholder={like?.key ? `${like.partition} for this key` : 'by key'}
+      />
     </div>
   )
 }
@@ -165,8 +185,8 @@ export function ImportMessages({ topic }: { topic: string }) {
           label="Partitions"
           name="partitions"
           of={[
-            ['key', 'By key'],
             ['file', 'As in the export'],
+            ['key', 'By key'],
           ]}
         />
       </div>

@@ -22,6 +22,17 @@ export function amount(value: number | undefined): string {
     : scaled(value, ['', 'K', 'M', 'B', 'T'])
 }
 
+/** Formats a figure that may be only a lower bound. A lower bound of 0 says nothing. */
+export function atLeast(
+  value: number | undefined,
+  isPartial: boolean,
+  format: (value: number) => string = amount,
+): string {
+  if (value === undefined) return NONE
+  if (!isPartial) return format(value)
+  return value === 0 ? 'unknown' : `≥ ${format(value)}`
+}
+
 export function counted(count: number, noun: string): string {
   return `${exact(count)} ${noun}${count === 1 ? '' : 's'}`
 }

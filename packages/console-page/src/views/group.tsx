@@ -1,7 +1,7 @@
 import type { ResultOf } from '@ottla/console/api'
 import { go, href, param, params, topicHref } from '../address.ts'
 import { Charts, RangePicker } from '../parts/chart.tsx'
-import { amount, duration, exact, rate } from '../parts/figures.ts'
+import { atLeast, duration, exact, rate } from '../parts/figures.ts'
 import { Action } from '../parts/form.tsx'
 import { Heading, Loaded, Meter, Name, Problem, Stats, Status, Tabs } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
@@ -24,7 +24,7 @@ const memberColumns: readonly Column<GroupFacts['members']['rows'][number]>[] = 
     cell: ({ assigned }) => <Name of={assigned.map(({ topic, partition }) => `${topic}-${partition}`).join(', ')} />,
   },
   { title: 'Partitions', sort: 'partitions', look: 'number wide', cell: ({ partitions }) => exact(partitions) },
-  { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag }) => exact(lag) },
+  { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag, isLagPartial }) => atLeast(lag, isLagPartial, exact) },
 ]
 
 function positionColumns({ largestLag }: GroupFacts): Column<GroupFacts['positions']['rows'][number]>[] {
@@ -35,17 +35,25 @@ function positionColumns({ largestLag }: GroupFacts): Column<GroupFacts['positio
     {
       title: 'Committed',
       look: 'number',
-      cell: ({ topic, partition, offset, lag = 0 }) => (
-        <a
-          title="Show the next message of the group"
-          href={topicHref(topic, { from: 'offset', partition, at: offset, open: lag > 0 && `${partition}:${offset}` })}
-        >
-          {exact(offset)}
-        </a>
-      ),
+      cell: ({ topic, partition, offset, lag = 0 }) =>
+        offset === undefined ? (
+          'none'
+        ) : (
+          <a
+            title="Show the next message of the group"
+            href={topicHref(topic, {
+              from: 'offset',
+              partition,
+              at: offset,
+              open: lag > 0 && `${partition}:${offset}`,
+            })}
+          >
+            {exact(offset)}
+          </a>
+        ),
     },
     { title: 'End', look: 'number wide', cell: ({ end }) => exact(end) },
-    { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag }) => exact(lag) },
+    { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag }) => (lag === undefined ? 'unknown' : exact(lag)) },
     { title: '', look: 'wide', cell: ({ lag = 0 }) => <Meter value={lag} of={largestLag} tone="amber" /> },
     { title: 'Behind', sort: 'lagSeconds', look: 'number wide', cell: behind },
   ]
@@ -93,8 +101,8 @@ export function Group() {
             ))}
             <Stats
               of={[
-                ['Lag', amount(group.lag), 'messages'],
-                ['Behind', duration(group.lagSeconds)],
+                ['Lag', atLeast(group.lag, group.isLagPartial), 'messages'],
+                ['Behind', atLeast(group.lagSeconds, group.isAgePartial, duration)],
                 ['Written', rate(group.writeRate)],
                 ['Committed', rate(group.rate)],
                 ['Members', exact(group.memberCount)],

@@ -1,7 +1,7 @@
 import type { ResultOf } from '@ottla/console/api'
 import { groupHref } from '../address.ts'
 import { Trend } from '../parts/chart.tsx'
-import { amount, duration, rate } from '../parts/figures.ts'
+import { atLeast, duration, rate } from '../parts/figures.ts'
 import { Heading, Name, Status } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
 import { change, useRead } from '../server.ts'
@@ -13,9 +13,9 @@ const LATE_SECONDS = 60
  */
 const NORMAL_SECONDS = 10
 
-export function behind({ lagSeconds }: { lagSeconds: number | undefined }) {
-  if (lagSeconds === undefined) return amount(undefined)
-  return lagSeconds < LATE_SECONDS ? duration(lagSeconds) : <b class="amber">{duration(lagSeconds)}</b>
+export function behind({ lagSeconds, isAgePartial }: { lagSeconds: number | undefined; isAgePartial: boolean }) {
+  const text = atLeast(lagSeconds, isAgePartial, duration)
+  return (lagSeconds ?? 0) < LATE_SECONDS ? text : <b class="amber">{text}</b>
 }
 
 export const groupColumns: readonly Column<ResultOf<'groups'>['rows'][number]>[] = [
@@ -35,7 +35,7 @@ export const groupColumns: readonly Column<ResultOf<'groups'>['rows'][number]>[]
     look: 'wide',
     cell: (row) => <Trend of={row.trend} tone="amber" least={(row.rate ?? 0) * NORMAL_SECONDS} />,
   },
-  { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag }) => amount(lag) },
+  { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag, isLagPartial }) => atLeast(lag, isLagPartial) },
   { title: 'Behind', sort: 'lagSeconds', look: 'number', cell: behind },
 ]
 
@@ -50,7 +50,7 @@ export function Groups() {
 
 export function GroupList({ topic }: { topic?: string }) {
   const reading = useRead('groups', { ...listParams(), topic })
-  const empty = topic === undefined ? 'There are no groups yet.' : 'No group has committed offsets for this topic.'
+  const empty = topic === undefined ? 'There are no groups yet.' : 'No group reads this topic.'
   return (
     <List
       reading={reading}

@@ -1,7 +1,7 @@
 import type { ResultOf } from '@ottla/console/api'
 import { href } from '../address.ts'
 import { Charts, RangePicker } from '../parts/chart.tsx'
-import { amount, counted, duration, exact, rate, size } from '../parts/figures.ts'
+import { atLeast, counted, duration, exact, rate, size } from '../parts/figures.ts'
 import { Heading, Loaded, Problem, Section, Stats } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { useRead } from '../server.ts'
@@ -37,10 +37,16 @@ export function Overview() {
                   cluster.down.length > 0 ? `of ${cluster.brokers} up` : 'up',
                 ],
                 ['Topics', exact(cluster.topics), `with ${counted(cluster.partitions, 'partition')}`],
-                ['Groups', exact(cluster.groups)],
+                ['Groups', atLeast(cluster.groups, !cluster.hasAllGroups, exact)],
                 ['Messages in', rate(cluster.rate)],
-                ['Size', size(cluster.bytes)],
-                ['Lag', amount(cluster.lag), cluster.lag > 0 ? `up to ${duration(cluster.lagSeconds)}` : ''],
+                ['Size', atLeast(cluster.bytes, cluster.areBytesPartial, size)],
+                [
+                  'Lag',
+                  atLeast(cluster.lag, cluster.isLagPartial),
+                  cluster.lag > 0 && (cluster.lagSeconds > 0 || !cluster.isAgePartial)
+                    ? `${cluster.isAgePartial ? 'at least' : 'up to'} ${duration(cluster.lagSeconds)}`
+                    : '',
+                ],
               ]}
             />
             <div class="columns">

@@ -21,7 +21,7 @@ const targets = [
 
 const columns: readonly Column<Preview[number]>[] = [
   { title: 'Partition', look: 'grow', cell: ({ topic, partition }) => <Name of={`${topic}-${partition}`} /> },
-  { title: 'Now', look: 'number', cell: ({ before }) => exact(before) },
+  { title: 'Now', look: 'number', cell: ({ before }) => (before === undefined ? 'none' : exact(before)) },
   { title: 'New', look: 'number', cell: ({ offset }) => <b>{exact(offset)}</b> },
   { title: 'Lag then', look: 'number', cell: ({ lag }) => exact(lag) },
 ]
@@ -59,10 +59,15 @@ export function ResetOffsets({ id, topics, memberCount }: ResultOf<'group'>) {
 }
 
 function summaryOf(preview: Preview): string {
-  const moved = (sign: number) =>
-    preview.reduce((sum, { offset, before = offset }) => sum + Math.max(0, sign * (offset - before)), 0)
+  const sum = (count: (row: Preview[number]) => number) => preview.reduce((total, row) => total + count(row), 0)
+  const repeated = sum(({ offset, before = offset }) => Math.max(0, before - offset))
+  const [skipped, mayBeSkipped] = [sum((row) => row.skipped), sum((row) => row.mayBeSkipped)]
+  const skips =
+    mayBeSkipped === 0
+      ? exact(skipped)
+      : `up to ${exact(skipped + mayBeSkipped)}, of which ${exact(mayBeSkipped)} are in partitions without an offset`
   const shown = preview.length > ROWS_MAX ? ` The first ${ROWS_MAX} of ${exact(preview.length)} partitions:` : ''
-  return `The group will read ${counted(moved(-1), 'message')} again, and skip ${exact(moved(1))}.${shown}`
+  return `The group will read ${counted(repeated, 'message')} again, and skip ${skips}.${shown}`
 }
 
 function Target({

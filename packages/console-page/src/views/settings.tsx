@@ -1,9 +1,11 @@
 import type { InputOf, ResultOf } from '@ottla/console/api'
+import { useState } from 'preact/hooks'
 import { param } from '../address.ts'
-import { dateTime, duration, size } from '../parts/figures.ts'
+import { counted, dateTime, duration, exact, size } from '../parts/figures.ts'
 import { Action, Field } from '../parts/form.tsx'
-import { Name } from '../parts/layout.tsx'
+import { Name, Problem } from '../parts/layout.tsx'
 import { type Column, List, listParams, Toggle } from '../parts/table.tsx'
+import { usePreview } from '../parts/use-preview.ts'
 import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
 
@@ -114,13 +116,37 @@ function Edit({ resource, setting }: { resource: Resource; setting: Setting }) {
         onSubmit={({ value = '' }) => set(value)}
       >
         <p>{documentation?.replace(/<\/?[a-z][^>]*>/g, '')}</p>
-        <Field
-          label={valueLabelOf(name)}
-          name="value"
-          type={isSensitive ? 'password' : 'text'}
-          defaultValue={value ?? ''}
-        />
+        {resource.type === 'topic' && name === 'retention.ms' ? (
+          <RetentionField topic={resource.name} initial={value ?? ''} />
+        ) : (
+          <Field
+            label={valueLabelOf(name)}
+            name="value"
+            type={isSensitive ? 'password' : 'text'}
+            defaultValue={value ?? ''}
+          />
+        )}
       </Action>
+    </>
+  )
+}
+
+/** Shows what a new retention deletes. A number without a unit means milliseconds, which is easily mistaken for days. */
+function RetentionField({ topic, initial }: { topic: string; initial: string }) {
+  const [value, setValue] = useState(initial)
+  const isDeleted = useRead('retention', { name: topic }, false).data?.isDeleted ?? true
+  const { data, error } = usePreview(
+    'retention-preview',
+    value === initial || !isDeleted ? undefined : { name: topic, value },
+  )
+  const period = data && (data.retentionMs < 1000 ? `${data.retentionMs} ms` : duration(data.retentionMs / 1000))
+  const loss = data?.expired
+    ? `Up to ${exact(data.expired)} of the ${counted(data.records, 'message')} are older than ${period}, and will be deleted.`
+    : undefined
+  return (
+    <>
+      <Field label={valueLabelOf('retention.ms')} name="value" defaultValue={initial} onEdit={setValue} />
+      <Problem text={loss ?? (error && `It is not known how many messages this deletes: ${error}`)} />
     </>
   )
 }

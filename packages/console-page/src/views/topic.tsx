@@ -4,7 +4,7 @@ import { Browser } from '../messages/browser.tsx'
 import { ReplayDeadLetters } from '../messages/replay.tsx'
 import { ImportMessages, WriteMessage } from '../messages/write.tsx'
 import { Charts, RangePicker } from '../parts/chart.tsx'
-import { amount, counted, dateTime, exact, formatRetention, rate, size } from '../parts/figures.ts'
+import { atLeast, counted, dateTime, exact, formatRetention, rate, size } from '../parts/figures.ts'
 import { Action, Confirm, Field } from '../parts/form.tsx'
 import { Heading, Loaded, Meter, Problem, Section, Stats, Tabs } from '../parts/layout.tsx'
 import { type Column, List, listParams } from '../parts/table.tsx'
@@ -27,15 +27,17 @@ export function Topic() {
   const [name, tab] = [param('name'), param('tab')]
   const reading = useRead('topic', { name })
   const topic = reading.data
-  // A user who may not describe the topic's settings sees no retention.
-  const retention = useRead('retention', { name }, false).data
+  // A user may lack the permission to describe the topic's settings.
+  const { data: retention, error: hasNoRetention } = useRead('retention', { name }, false)
   const hasDeadLetters = useRead('has-dead-letters', { topic: name }, false).data?.hasDeadLetters
   const facts = topic && [
     counted(topic.partitions, 'partition'),
-    `${amount(topic.records)} messages`,
-    size(topic.bytes) + (topic.tiering ? ' local' : ''),
+    `${atLeast(topic.records, topic.areRecordsPartial)} messages`,
+    topic.bytes === undefined
+      ? 'size unknown'
+      : atLeast(topic.bytes, topic.areBytesPartial, size) + (topic.tiering ? ' local' : ''),
     ...(topic.rate === undefined ? [] : [rate(topic.rate)]),
-    ...(retention ? [formatRetention(retention)] : []),
+    ...(retention ? [formatRetention(retention)] : hasNoRetention ? ['retention unknown'] : []),
   ]
   return (
     <>

@@ -1,7 +1,7 @@
 import type { ResultOf } from '@ottla/console/api'
 import { go, param, topicHref } from '../address.ts'
 import { Trend } from '../parts/chart.tsx'
-import { amount, exact, rate, size } from '../parts/figures.ts'
+import { atLeast, exact, rate, size } from '../parts/figures.ts'
 import { Action, Area, Field, numberOf, pairsOf, type Values } from '../parts/form.tsx'
 import { Heading, Name } from '../parts/layout.tsx'
 import { type Column, List, listParams, Toggle } from '../parts/table.tsx'
@@ -21,12 +21,17 @@ export const topicColumns: readonly Column<ResultOf<'topics'>['rows'][number]>[]
   },
   { title: '', look: 'wide', cell: ({ trend }) => <Trend of={trend} /> },
   { title: 'In', sort: 'rate', look: 'number', cell: (row) => rate(row.rate) },
-  { title: 'Messages', sort: 'records', look: 'number wide', cell: ({ records }) => amount(records) },
-  { title: 'Size', sort: 'bytes', look: 'number', cell: ({ bytes }) => size(bytes) },
+  {
+    title: 'Messages',
+    sort: 'records',
+    look: 'number wide',
+    cell: (row) => atLeast(row.records, row.areRecordsPartial),
+  },
+  { title: 'Size', sort: 'bytes', look: 'number', cell: (row) => atLeast(row.bytes, row.areBytesPartial, size) },
   { title: 'Partitions', sort: 'partitions', look: 'number wide', cell: ({ partitions }) => exact(partitions) },
   { title: 'Replicas', sort: 'replicas', look: 'number wide', cell: ({ replicas }) => exact(replicas) },
   { title: 'Groups', sort: 'groups', look: 'number wide', cell: ({ groups }) => exact(groups) },
-  { title: 'Largest lag', sort: 'lag', look: 'number wide', cell: ({ lag }) => amount(lag) },
+  { title: 'Largest lag', sort: 'lag', look: 'number wide', cell: (row) => atLeast(row.lag, row.isLagPartial) },
 ]
 
 /** The columns of a list that has tiered topics. */

@@ -1,6 +1,6 @@
 import type { ResultOf } from '@ottla/console/api'
 import { topicHref } from '../address.ts'
-import { amount, rate } from '../parts/figures.ts'
+import { atLeast, rate } from '../parts/figures.ts'
 import { SCROLLABLE } from '../parts/layout.tsx'
 
 type Subtopologies = ResultOf<'group'>['topology']
@@ -27,8 +27,13 @@ const NODES_MAX = 500
 function graphOf(subtopologies: Subtopologies): { boxes: Box[]; edges: [Box, Box][] } {
   const boxes = new Map<string, Box>()
   const edges: [Box, Box][] = []
-  const topicBox = ({ topic, rate: written, lag }: Subtopologies[number]['sources'][number], kind: string) => {
-    const note = [kind, rate(written), lag > 0 && `lag ${amount(lag)}`].filter(Boolean).join(' · ')
+  const topicBox = (
+    { topic, rate: written, lag, isLagPartial }: Subtopologies[number]['sources'][number],
+    kind: string,
+  ) => {
+    const note = [kind, rate(written), (lag > 0 || isLagPartial) && `lag ${atLeast(lag, isLagPartial)}`]
+      .filter(Boolean)
+      .join(' · ')
     if (!boxes.has(topic)) boxes.set(topic, { title: topic, topic, note, look: lag > 0 ? 'lagging' : '', column: 0 })
     return boxes.get(topic)!
   }

@@ -4,7 +4,7 @@ import { expandUnits, HIDDEN_SECRET, healthStatus, isSecretSetting } from '@ottl
 import { z } from 'zod'
 import { requireChangeable } from '../service-topic-guard.ts'
 import type { SilentBroker } from '../watch/broker-probe.ts'
-import { hasController, isUnhealthy, largestOf, type Sample, sumOf, sumRates } from '../watch/sample.ts'
+import { hasController, isAgePartial, isUnhealthy, largestOf, type Sample, sumOf, sumRates } from '../watch/sample.ts'
 import { call, listing, name, pageOf, requireController, whole } from './call.ts'
 import { withLagTrends } from './charts.ts'
 import { groupRow } from './groups.ts'
@@ -116,7 +116,11 @@ export const clusterReads = {
       groups: groups.length,
       rate: sumRates(topics),
       bytes: topics.some(({ bytes }) => bytes !== undefined) ? sumOf(topics, ({ bytes }) => bytes) : undefined,
+      areBytesPartial: topics.some(({ partitions }) => partitions.some(({ bytes }) => bytes === undefined)),
+      hasAllGroups: sample.hasAllGroups,
       lag: sumOf(groups, ({ lag }) => lag),
+      isLagPartial: !sample.hasAllGroups || groups.some(({ isLagPartial }) => isLagPartial),
+      isAgePartial: !sample.hasAllGroups || groups.some(isAgePartial),
       lagSeconds: largestOf(groups, ({ lagSeconds }) => lagSeconds),
       busiest: busiest.map(topicRow).map(withTopicTrend(context)),
       furthest: await withLagTrends(

@@ -1,7 +1,7 @@
 import { type Client, succeeded, type TopicPartition } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
 import { z } from 'zod'
-import { type GroupSample, largestOf, type Sample, sumOf, sumRates } from '../watch/sample.ts'
+import { type GroupSample, isAgePartial, largestOf, type Sample, sumOf, sumRates } from '../watch/sample.ts'
 import { type CallContext, call, listing, name, pageOf, sampled, whole } from './call.ts'
 import { withLagTrends } from './charts.ts'
 import { describeGroup, kindOf } from './group-members.ts'
@@ -12,13 +12,43 @@ const TOPICS_IN_ROW = 3
 /** Returns the fields by which the group list is searched and sorted. With `only`, the lag covers just that topic. */
 function groupFigures(group: GroupSample, only?: string) {
   const { id, state, rate } = group
-  const positions = only === undefined ? group.positions : group.positions.filter(({ topic }) => topic === only)
+  const isWanted = ({ topic }: TopicPartition) => only === undefined || topic === only
+  const positions = group.positions.filter(isWanted)
   const [lag, lagSeconds] = [sumOf(positions, (one) => one.lag), largestOf(positions, (one) => one.lagSeconds)]
-  return { id, kind: kindOf(group), state, rate, lag, lagSeconds }
+  const isLagPartial =
+    only === undefined ? group.isLagPartial : partitionRows(group).some((one) => isWanted(one) && one.lag === undefined)
+  return {
+    id,
+    kind: kindOf(group),
+    state,
+    rate,
+    lag,
+    lagSeconds,
+    isLagPartial,
+    isAgePartial: isAgePartial({ isLagPartial, positions }),
+  }
+}
+
+interface PartitionRow extends TopicPartition {
+  readonly offset: number | undefined
+  readonly end: number | undefined
+  readonly lag: number | undefined
+  readonly lagSeconds: number | undefined
+  readonly isAgePartial: boolean
+}
+
+/** Lists every partition that a group reads. An unknown figure is undefined. */
+function partitionRows({ positions, uncommitted }: GroupSample): PartitionRow[] {
+  return [
+    ...positions.map((one) =>
+      one.end === undefined && one.lag === 0 ? { ...one, lag: undefined, lagSeconds: undefined } : one,
+    ),
+    ...uncommitted.map((one) => ({ ...one, offset: undefined, lagSeconds: one.lag, isAgePartial: false })),
+  ]
 }
 
 export function groupRow(group: GroupSample, only?: string) {
-  const topics = [...new Set(group.positions.map(({ topic }) => topic))]
+  const topics = [...new Set([...group.positions, ...group.uncommitted].map(({ topic }) => topic))]
   return { ...groupFigures(group, only), topics: topics.slice(0, TOPICS_IN_ROW), topicCount: topics.length }
 }
 
@@ -58,17 +88,18 @@ export const groupReads = {
       query.tab === 'topology',
     )
     const owners = new Map(members.flatMap((one) => one.assignment.map((place) => [keyOf(place), one] as const)))
-    const lags = new Map(group.positions.map((one) => [keyOf(one), one.lag]))
-    const positions = [...group.positions].sort(inOrder).map((one) => {
+    const rows = partitionRows(group)
+    const lags = new Map(rows.map((one) => [keyOf(one), one.lag]))
+    const positions = rows.sort(inOrder).map((one) => {
       const owner = owners.get(keyOf(one))
-      const unknown = one.end === undefined && one.lag === 0 && { lag: undefined, lagSeconds: undefined }
-      return { ...one, ...unknown, owner: owner && `${owner.clientId} ${owner.host}` }
+      return { ...one, owner: owner && `${owner.clientId} ${owner.host}` }
     })
     const memberRows = members.map(({ assignment, ...member }) => ({
       ...member,
       partitions: assignment.length,
       assigned: [...assignment].sort(inOrder).slice(0, 12),
       lag: sumOf(assignment, (place) => lags.get(keyOf(place))),
+      isLagPartial: assignment.some((place) => lags.get(keyOf(place)) === undefined),
     }))
     const topics = [...new Set(positions.map(({ topic }) => topic))]
     const writeRate = sumRates(topics.map((topic) => sample.topics.get(topic)))
@@ -105,9 +136,9 @@ export const groupReads = {
   }),
 }
 
-function topicNode(topic: string, { positions }: GroupSample, { topics }: Sample) {
-  const lag = sumOf(positions, (one) => (one.topic === topic ? one.lag : 0))
-  return { topic, rate: topics.get(topic)?.rate, lag }
+function topicNode(topic: string, group: GroupSample, { topics }: Sample) {
+  const { lag, isLagPartial } = groupFigures(group, topic)
+  return { topic, rate: topics.get(topic)?.rate, lag, isLagPartial }
 }
 
 /** Returns the offsets that a reset would set, clamped to each partition's range. */
@@ -120,10 +151,15 @@ async function previewReset(
   const committed = kindOf(group) === 'share' ? group.positions : await client.admin.groups.committed(group.id)
   const offsets = new Map(committed.map((one) => [keyOf(one), one.offset]))
   const ofTopic = topic && (await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })).partitions
-  const places = (ofTopic ? ofTopic.map((one) => ({ topic, partition: one.partition })) : [...group.positions])
+  const places = (ofTopic ? ofTopic.map((one) => ({ topic, partition: one.partition })) : partitionRows(group))
     .filter((one) => partition === undefined || one.partition === partition)
+    .filter((one) => to !== 'shift' || (offsets.get(keyOf(one)) ?? -1) >= 0)
     .sort(inOrder)
-  if (places.length === 0) throw new HttpError(404, 'The group has no offsets there; name a topic and its partition')
+  if (places.length === 0)
+    throw new HttpError(
+      404,
+      `The group has no offsets there${to === 'shift' ? ' to shift' : '; name a topic and its partition'}`,
+    )
   const { partitions } = client.admin
   const [starts, ends] = await Promise.all([
     partitions.offsetsAt(places, 'earliest'),
@@ -135,7 +171,10 @@ async function previewReset(
     const shift = (before ?? end) + value
     const wanted = { earliest: start, latest: end, time: time < 0 ? end : time, offset: value, shift }[to]
     const offset = Math.min(Math.max(wanted, start), end)
-    return { topic: place.topic, partition: place.partition, before, offset, lag: end - offset }
+    // Without an offset, it depends on the consumer whether it would have read the earlier messages.
+    const mayBeSkipped = before === undefined ? offset - start : 0
+    const skipped = before === undefined ? 0 : Math.max(0, offset - Math.max(before, start))
+    return { topic: place.topic, partition: place.partition, before, offset, lag: end - offset, skipped, mayBeSkipped }
   })
 }
 

@@ -4,7 +4,7 @@ import { RegistryClientError } from '@ottla/serdes'
 import { createSamples, JsonRecords, JsonValueError, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import type { MaskedRecord } from '../messages/masks.ts'
-import { type Content, messageOf, ROW, WHOLE } from '../messages/message.ts'
+import { type Content, mergeHeaders, messageOf, ROW, WHOLE } from '../messages/message.ts'
 import { readRange } from '../messages/ranges.ts'
 import { messageQuery, partTypes, Selection } from '../messages/selection.ts'
 import { recordsOfFile, writeRecords } from '../messages/transfer.ts'
@@ -122,6 +122,14 @@ async function bytesOf(context: CallContext, topic: string, part: Part, given: z
   }
 }
 
+async function copyableRecordAt(context: CallContext, place: z.output<typeof messagePlace>): Promise<MaskedRecord> {
+  const { record } = await recordAt(context, place)
+  // A message with masked fields is not copied, because the copy would either reveal those fields or lose them.
+  if (record.isMasked) throw new HttpError(403, 'A message with masked fields cannot be copied')
+  if (record.isControl) throw new HttpError(400, 'Only brokers write control records')
+  return record
+}
+
 export const messageChanges = {
   'write-message': call(
     {
@@ -130,8 +138,12 @@ export const messageChanges = {
       key: content,
       value: content,
       headers: z.array(z.object({ key: z.string(), value: z.string() })),
+      /** An existing message, from which the headers are kept that a form cannot edit, such as binary ones. */
+      otherHeadersFrom: z.object({ partition: whole, offset: whole }).optional(),
     },
-    async (context, { topic, partition, headers, ...given }) => {
+    async (context, { topic, partition, otherHeadersFrom, ...given }) => {
+      const original = otherHeadersFrom && (await copyableRecordAt(context, { topic, ...otherHeadersFrom }))
+      const headers = mergeHeaders(original?.headers ?? [], given.headers)
       const key = await bytesOf(context, topic, 'key', given.key)
       const value = await bytesOf(context, topic, 'value', given.value)
       return writeRecords(context.client, topic, [
@@ -142,10 +154,7 @@ export const messageChanges = {
   ),
 
   'copy-message': call({ ...messagePlace.shape, to: name }, async (context, { to, ...place }) => {
-    const { key, value, headers, isMasked, isControl } = (await recordAt(context, place)).record
-    // A message with masked fields is not copied, because the copy would either reveal those fields or lose them.
-    if (isMasked) throw new HttpError(403, 'A message with masked fields cannot be copied')
-    if (isControl) throw new HttpError(400, 'Only brokers write control records')
+    const { key, value, headers } = await copyableRecordAt(context, place)
     // Its producer may have had another partitioner, and order and compaction hold only within a partition.
     const partition = to === place.topic && key !== null ? place.partition : undefined
     return writeRecords(context.client, to, [{ key, value, headers, ...(partition !== undefined && { partition }) }])

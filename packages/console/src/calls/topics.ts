@@ -1,13 +1,15 @@
 import { succeeded } from '@ottla/client'
 import { HttpError } from '@ottla/http-server'
-import { expandAllUnits, requireLeader } from '@ottla/operations'
+import { expandAllUnits, expandUnits, requireLeader } from '@ottla/operations'
 import { z } from 'zod'
 import { requireChangeable } from '../service-topic-guard.ts'
-import { isUnhealthy, largestOf, type TopicSample } from '../watch/sample.ts'
+import { distance, isUnhealthy, largestOf, sumOf, type TopicSample } from '../watch/sample.ts'
 import { type CallContext, call, listing, name, pageOf, sampled, whole, withRows } from './call.ts'
 import { trendOf } from './charts.ts'
 
-export function topicRow({ name, isInternal, partitions, groups, records, bytes, tiering, rate, lag }: TopicSample) {
+export function topicRow(topic: TopicSample) {
+  const { name, isInternal, partitions, groups, records, areRecordsPartial, bytes, tiering, rate, lag, isLagPartial } =
+    topic
   return {
     name,
     isInternal,
@@ -16,11 +18,14 @@ export function topicRow({ name, isInternal, partitions, groups, records, bytes,
     unhealthy: partitions.filter(isUnhealthy).length,
     groups: groups.length,
     records,
+    areRecordsPartial,
     bytes,
+    areBytesPartial: partitions.some((one) => one.bytes === undefined),
     remoteBytes: tiering?.remoteBytes,
     tiering,
     rate,
     lag,
+    isLagPartial,
   }
 }
 
@@ -57,9 +62,28 @@ export const topicReads = {
     }
   }),
 
+  /** Counts the messages that are older than a new `retention.ms`, which the brokers would then delete. */
+  'retention-preview': call({ name, value: z.string().max(100) }, async (context, { name: topic, value }) => {
+    const { admin, clock } = context.client
+    const retentionMs = Number(expandUnits('retention.ms', value))
+    if (value.trim() === '' || !(retentionMs >= 0)) return null
+    const places = (await topicNamed(context, topic)).partitions.map(({ partition }) => ({ topic, partition }))
+    const [starts, kept, ends] = await Promise.all([
+      admin.partitions.offsetsAt(places, 'earliest'),
+      admin.partitions.offsetsAt(places, Math.max(0, Math.floor(clock.now() - retentionMs))),
+      admin.partitions.offsetsAt(places, 'latest'),
+    ])
+    const countUntil = (offsets: readonly number[]) =>
+      sumOf(starts.entries(), ([index, start]) => distance(start, offsets[index]! < 0 ? ends[index] : offsets[index]))
+    return { retentionMs, expired: countUntil(kept), records: countUntil(ends) }
+  }),
+
   partitions: call({ name, ...listing }, async (context, query) => {
     const { partitions } = await topicNamed(context, query.name)
-    const rows = partitions.map((one) => ({ ...one, records: one.end && one.end - (one.start ?? one.end) }))
+    const rows = partitions.map((one) => ({
+      ...one,
+      records: one.start === undefined || one.end === undefined ? undefined : one.end - one.start,
+    }))
     return { ...pageOf(rows, query, (row) => `${row.partition}`), largest: largestOf(rows, (row) => row.records ?? 0) }
   }),
 

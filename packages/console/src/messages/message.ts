@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer'
+import type { RecordHeader } from '@ottla/protocol/record'
 import { bufferOf, controlTypeOf, type PrimitiveType } from '@ottla/record-io'
 import { isJson, type MaskedRecord } from './masks.ts'
 
@@ -21,7 +22,8 @@ export interface Message {
   readonly timestampMs: number
   readonly key: Content | null
   readonly value: Content | null
-  readonly headers: readonly { readonly key: string; readonly value: Content | null }[]
+  /** `isLine` says whether the line `key=value` represents the header exactly, so that a form can edit it. */
+  readonly headers: readonly { readonly key: string; readonly value: Content | null; readonly isLine: boolean }[]
   readonly headerCount: number
   /** `COMMIT`, `ABORT` and so on, for a control record. */
   readonly control: string | undefined
@@ -43,14 +45,33 @@ export function messageOf(record: MaskedRecord, limits: typeof ROW): Message {
     timestampMs,
     key: partOf(record, 'key', limits.characters),
     value: partOf(record, 'value', limits.characters),
-    headers: headers.slice(0, limits.headers).map(({ key, value }) => ({
-      key: key.slice(0, HEADER_CHARACTERS),
-      value: contentOf(value, undefined, HEADER_CHARACTERS),
+    headers: headers.slice(0, limits.headers).map((header, index) => ({
+      key: header.key.slice(0, HEADER_CHARACTERS),
+      value: contentOf(header.value, undefined, HEADER_CHARACTERS),
+      isLine: isLine(header, index),
     })),
     headerCount: headers.length,
     control: controlTypeOf(record),
     isMasked,
   }
+}
+
+function isLine({ key, value }: RecordHeader, index: number): boolean {
+  if (index >= WHOLE.headers || key.length > HEADER_CHARACTERS || !/^[^=\s]+$/.test(key)) return false
+  const content = contentOf(value, undefined, HEADER_CHARACTERS)
+  return content?.isCut === false && content.format !== 'hex' && !/^\s|\s$|[\r\n]/.test(content.text)
+}
+
+/** Replaces the headers that are lines with the edited ones, in order. The others keep their bytes and positions. */
+export function mergeHeaders<Edited>(
+  original: readonly RecordHeader[],
+  edited: readonly Edited[],
+): (RecordHeader | Edited)[] {
+  const remaining = [...edited]
+  const merged = original.flatMap<RecordHeader | Edited>((header, index) =>
+    isLine(header, index) ? remaining.splice(0, 1) : header,
+  )
+  return [...merged, ...remaining]
 }
 
 function partOf(record: MaskedRecord, part: 'key' | 'value', limit: number): Content | null {
@@ -83,7 +104,7 @@ function contentOf(bytes: Uint8Array | null, json: string | undefined, limit: nu
   }
 }
 
-function formatOf(buffer: Buffer): Content['format'] {
+export function formatOf(buffer: Buffer): Content['format'] {
   const head = buffer.subarray(0, 256)
   if (!isUtf8(buffer) || head.some((byte) => byte < 9 || (byte > 13 && byte < 27))) return 'hex'
   if (!/^\s*[[{]/.test(head.toString())) return 'text'

@@ -11,12 +11,14 @@ import {
   UsageError,
 } from '@ottla/record-io'
 import { GuardedFilter } from '@ottla/record-io/guarded-filter'
+import { matchJson, someSpelling } from '@ottla/record-io/internal/json-spelling'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { InvalidSchemaError, JsonRecords, type JsonStyle, MessageTypeError } from '@ottla/serdes/schemas'
 import { z } from 'zod'
 import { requireReadable } from '../calls/subject-permissions.ts'
 import { requireNoSecrets } from '../service-topic-guard.ts'
 import { type MaskedRecord, type Masks, masked } from './masks.ts'
+import { formatOf } from './message.ts'
 import { compileProtoFiles } from './proto-files.ts'
 
 const flag = z.stringbool().default(false)
@@ -73,6 +75,9 @@ export class Selection {
   readonly #text: RegExp | undefined
   readonly #decodeBuiltIn: BuiltInDecoder
   readonly #isTypedKey: ((key: Uint8Array | null) => boolean) | undefined
+  readonly #isJsonKey: (json: string) => boolean
+  /** The wanted key, if it is spelled like the hex that the page shows for a binary one. */
+  readonly #hexKey: Buffer | undefined
   #json: JsonRecords | undefined
   #filter: GuardedFilter | undefined
   #schemaProblem: string | undefined
@@ -107,6 +112,9 @@ export class Selection {
   private constructor(query: MessageQuery, { client, registry, masks }: SelectionSources, decoder: BuiltInDecoder) {
     this.#decodeBuiltIn = decoder
     this.#isTypedKey = query.key && query.keyType ? matchPrimitive(query.key, query.keyType) : undefined
+    this.#isJsonKey = matchJson(query.key ?? '')
+    const digits = query.key?.replace(/^0x|\s/g, '') ?? ''
+    this.#hexKey = /^([\da-f]{2})+$/i.test(digits) ? Buffer.from(digits, 'hex') : undefined
     this.#query = query
     this.#client = client
     this.#fields = masks.fieldsOf(query.topic)
@@ -210,13 +218,14 @@ export class Selection {
     const { key } = this.#query
     const textOf = (bytes: Uint8Array | null) => (bytes === null ? '' : bufferOf(bytes).toString())
     const keyText = () => textOf(shownBytes(record.key, record.keyJson))
-    const isKey = (json: string) => json === key || json === JSON.stringify(key)
+    const isHexKey = () => record.key !== null && this.#hexKey?.equals(record.key) && formatOf(this.#hexKey) === 'hex'
     if (this.#isTypedKey !== undefined) {
       if (!this.#isTypedKey(record.key)) return false
-    } else if (key && keyText() !== key && !someJson(record, 'key', isKey)) return false
+    } else if (key && !this.#isJsonKey(keyText()) && !someJson(record, 'key', this.#isJsonKey) && !isHexKey())
+      return false
     if (this.#text !== undefined) {
       const headers = record.headers.flatMap((header) => [header.key, textOf(header.value)])
-      const hasText = (part: string) => this.#text!.test(part)
+      const hasText = (part: string) => someSpelling(part, (text) => this.#text!.test(text))
       const parts = [record.valueJson === undefined ? textOf(record.value) : '', keyText(), ...headers]
       return parts.some(hasText) || someJson(record, 'value', hasText) || someJson(record, 'key', hasText)
     }
@@ -242,7 +251,15 @@ export class Selection {
     }
     try {
       const json = this.#json?.read(bytes, { topic: record.topic, part }, record.headers, avroStyle)
-      return json instanceof Promise ? json.catch(showBytes) : json
+      const noteMissing = (decoded: string | undefined) => {
+        const id = decoded === undefined && this.#json?.findMissingSchema(bytes, part, record.headers)
+        if (id) {
+          const place = `The ${part} at partition ${record.partition}, offset ${record.offset}`
+          this.#schemaProblem ??= `${place} is shown as bytes. It seems to have the schema ${id}, which the registry does not have or does not show to this user.`
+        }
+        return decoded
+      }
+      return json instanceof Promise ? json.then(noteMissing, showBytes) : noteMissing(json)
     } catch (error) {
       return showBytes(error)
     }

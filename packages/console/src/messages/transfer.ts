@@ -93,7 +93,8 @@ export async function writeRecords(client: Client, topic: string, records: reado
   await requireChangeable(client, topic)
   const { partitions } = await client.topic(topic, { fresh: true, allowAutoTopicCreation: false })
   const beyond = records.find(({ partition = 0 }) => partition >= partitions.length)
-  if (beyond !== undefined) throw new HttpError(400, `${topic} has no partition ${beyond.partition}`)
+  if (beyond !== undefined)
+    throw new HttpError(400, `${topic} has no partition ${beyond.partition}; choose another, or partition by key`)
   const producer = client.producer({
     maxRequestSize: 100 * 1024 * 1024,
     bufferMemory: 128 * 1024 * 1024,

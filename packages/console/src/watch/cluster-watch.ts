@@ -185,5 +185,6 @@ function* figuresOf({ topics, groups }: Sample, links: LinkLags): Generator<[str
   yield ['groups', sumOf(groups.values(), ({ lag }) => lag), largestOf(groups.values(), (one) => one.lagSeconds)]
   for (const { name, rate = NO_VALUE, bytes = 0 } of topics.values()) yield [`topic:${name}`, rate, bytes]
   for (const [name, lag] of links.latest) yield [`link:${name}`, lag, NO_VALUE]
-  for (const { id, lag, lagSeconds } of groups.values()) yield [`group:${id}`, lag, lagSeconds]
+  for (const { id, lag, lagSeconds, isLagPartial } of groups.values())
+    yield isLagPartial && lag === 0 ? [`group:${id}`, NO_VALUE, NO_VALUE] : [`group:${id}`, lag, lagSeconds]
 }

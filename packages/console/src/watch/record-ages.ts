@@ -69,6 +69,11 @@ export class RecordAges {
     return this.#interpolated(place) ?? this.#timestamps.get(placeKey(place)) ?? firstSeenMs
   }
 
+  /** Whether `arrivalMs` has more than the first time that the record was known to exist. */
+  isKnown(place: Unread): boolean {
+    return (this.#interpolated(place) ?? this.#timestamps.get(placeKey(place))) !== undefined
+  }
+
   #interpolated(place: Unread): number | undefined {
     return this.#marks.get(partitionKey(place))?.writtenMs(place.offset)
   }

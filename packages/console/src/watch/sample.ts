@@ -36,6 +36,8 @@ export interface TopicSample {
   readonly partitions: readonly PartitionSample[]
   readonly groups: string[]
   records: number
+  /** Whether `records` is only a lower bound, because the offsets of a partition are unknown. */
+  areRecordsPartial: boolean
   bytes: number | undefined
   /** The state of remote storage; `undefined` if the topic is not tiered or the user may not describe the cluster. */
   tiering: TopicTiering | undefined
@@ -45,6 +47,7 @@ export interface TopicSample {
   readonly meter: RateMeter
   /** The largest lag of any group on this topic. */
   lag: number
+  isLagPartial: boolean
 }
 
 export interface Position {
@@ -54,6 +57,17 @@ export interface Position {
   readonly end: number | undefined
   readonly lag: number
   lagSeconds: number
+  /** Whether `lagSeconds` is only a lower bound, because the record's timestamp could not be read. */
+  isAgePartial: boolean
+}
+
+/** A partition that a group reads, but for which it has no offset. */
+export interface Uncommitted {
+  readonly topic: string
+  readonly partition: number
+  readonly end: number | undefined
+  /** 0 if the partition is empty. Otherwise it is unknown, because each consumer chooses where it starts. */
+  readonly lag: 0 | undefined
 }
 
 export interface GroupSample {
@@ -62,12 +76,20 @@ export interface GroupSample {
   readonly protocolType: string
   readonly state: string
   readonly positions: readonly Position[]
+  readonly uncommitted: readonly Uncommitted[]
   readonly lag: number
+  /** Whether `lag` is only a lower bound, because that of a partition is unknown. */
+  readonly isLagPartial: boolean
   /** The age of the oldest record that the group has not committed. */
   lagSeconds: number
   /** Offsets committed per second; `undefined` until `meter` has measured for long enough. */
   rate: number | undefined
   readonly meter: RateMeter
+}
+
+/** Whether the group's `lagSeconds` is only a lower bound. */
+export function isAgePartial(group: Pick<GroupSample, 'isLagPartial' | 'positions'>): boolean {
+  return group.isLagPartial || group.positions.some((one) => one.isAgePartial)
 }
 
 export function sumOf<T>(items: Iterable<T>, figureOf: (item: T) => number | undefined): number {
@@ -94,4 +116,8 @@ export function isUnhealthy({ leader, isr, replicas }: PartitionMetadata): boole
 
 export function hasController({ findings }: Pick<Sample, 'findings'>): boolean {
   return !findings.some(({ problem }) => problem === 'no controller')
+}
+
+export function distance(from: number | undefined, to: number | undefined): number {
+  return from === undefined || to === undefined ? 0 : Math.max(0, to - from)
 }

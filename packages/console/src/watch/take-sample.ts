@@ -1,25 +1,19 @@
-import { type Client, type GroupListing, isRetriableError, type TopicPartition } from '@ottla/client'
+import type { Client } from '@ottla/client'
 import { ConnectionError } from '@ottla/client/connection'
 import { serviceTopicNamed } from '@ottla/client/service-topics'
-import {
-  checkControllers,
-  checkStorage,
-  findUnreachable,
-  isOutage,
-  listAtCoordinators,
-  sumTiering,
-} from '@ottla/operations'
-import { type Clock, inTurns, nextTurn } from '@ottla/platform'
-import { consumerLag, KafkaError } from '@ottla/protocol'
+import { checkControllers, checkStorage, findUnreachable, isOutage, sumTiering } from '@ottla/operations'
+import { type Clock, inTurns } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
+import { addLagSeconds, commitRate, committedGroups, groupOf } from './group-samples.ts'
+import { inSlices } from './in-slices.ts'
 import { RateMeter } from './rate-meter.ts'
 import type { RecordAges } from './record-ages.ts'
 import {
   type BrokerSample,
+  distance,
   type GroupSample,
   hasController,
-  largestOf,
   type PartitionSample,
-  type Position,
   type Sample,
   sumOf,
   type TopicSample,
@@ -28,15 +22,6 @@ import {
 type Topics = ReadonlyMap<string, TopicSample>
 type Unreachable = ReadonlyMap<number, KafkaError>
 
-interface CommittedGroup extends GroupListing {
-  readonly offsets: readonly (TopicPartition & { readonly offset: number; readonly lag?: number | undefined })[]
-}
-
-/**
- * The maximum number of groups or partitions per request. Larger requests would block the event loops of the console
- * and the broker.
- */
-const AT_ONCE = 1_000
 const NO_CONTROLLER = 'No active controller responds, so the leaders and in-sync replicas that are shown may be stale.'
 const WRITE_WINDOW_MS = 15_000
 /** This is longer than the 30 seconds after which Streams commits by default. */
@@ -85,6 +70,7 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
     group.rate = commitRate(group, earlier, atMs)
     groups.set(group.id, group)
   })
+  if (!hasAllGroups) for (const topic of topics.values()) topic.isLagPartial = true
   await addLagSeconds([...groups.values()], { clock, topics, ages, atMs })
   return {
     atMs,
@@ -96,23 +82,6 @@ export async function takeSample(client: Client, ages: RecordAges, before: Sampl
     gaps,
     findings: [...controllers, ...storage],
   }
-}
-
-/**
- * Calls `ask` for the items in batches of `AT_ONCE`. After a retriable error, all remaining items go in one batch, so
- * that the console waits for an unreachable broker at most twice.
- */
-async function inSlices<Item, Answer extends { readonly error: KafkaError | undefined }>(
-  items: readonly Item[],
-  ask: (slice: readonly Item[]) => Promise<Answer[]>,
-): Promise<Answer[]> {
-  let answers: Answer[] = []
-  for (let count = AT_ONCE; answers.length < items.length; ) {
-    const added = await ask(items.slice(answers.length, answers.length + count))
-    if (added.some(({ error }) => error !== undefined && isRetriableError(error))) count = items.length
-    answers = answers.concat(added)
-  }
-  return answers
 }
 
 function describeCluster({ admin }: Client) {
@@ -134,47 +103,16 @@ async function listTopics(client: Client, before: Sample | undefined): Promise<T
       partitions,
       groups: [],
       records: 0,
+      areRecordsPartial: false,
       bytes: undefined,
       tiering: undefined,
       rate: undefined,
       meter: before?.topics.get(name)?.meter ?? new RateMeter(WRITE_WINDOW_MS),
       lag: 0,
+      isLagPartial: false,
     })
   })
   return topics
-}
-
-async function committedGroups(
-  { admin }: Client,
-  topics: Topics,
-  unreachable: Unreachable,
-  gaps: string[],
-): Promise<CommittedGroup[]> {
-  const { groups } = admin
-  const onGap = (what: string, error: Error) => gaps.push(`Could not read ${what}: ${error.message}.`)
-  const list = (id: number) =>
-    unreachable.has(id) ? Promise.reject(unreachable.get(id)) : groups.list({ brokerIds: [id] })
-  const listed = await listAtCoordinators(admin, 'groups', list, onGap, topics)
-  listed.sort((a, b) => (a.groupId < b.groupId ? -1 : 1))
-  const isShare = ({ type }: GroupListing) => type.toLowerCase() === 'share'
-  const wanted = (chosen: readonly GroupListing[]) => chosen.map(({ groupId }) => ({ groupId }))
-  const offsets = new Map<string, CommittedGroup['offsets']>()
-  let failure: KafkaError | undefined
-  const others = wanted(listed.filter((group) => !isShare(group)))
-  for (const one of await inSlices(others, (slice) => groups.committedOf(slice))) {
-    if (one.error === undefined) offsets.set(one.groupId, one.offsets)
-    else failure = one.error
-  }
-  for (const one of await groups.share.offsets(wanted(listed.filter(isShare)))) {
-    if (one.error !== undefined) failure = one.error
-    const found = one.error === undefined ? one.offsets.filter((place) => place.error === undefined) : []
-    offsets.set(
-      one.groupId,
-      found.map(({ topic, partition, startOffset, lag }) => ({ topic, partition, offset: startOffset, lag })),
-    )
-  }
-  if (failure !== undefined) gaps.push(`The offsets of some groups could not be read: ${failure.message}`)
-  return listed.map((group) => Object.assign(group, { offsets: offsets.get(group.groupId) ?? [] }))
 }
 
 async function withDirectories(
@@ -225,69 +163,11 @@ async function addSizes(clock: Clock, topics: Topics, brokers: readonly BrokerSa
 function addTotals(topic: TopicSample, before: TopicSample | undefined, atMs: number): void {
   const { partitions } = topic
   topic.records = sumOf(partitions, ({ start, end }) => distance(start, end))
+  topic.areRecordsPartial = partitions.some(({ start, end }) => start === undefined || end === undefined)
   if (partitions.some(({ bytes }) => bytes !== undefined)) topic.bytes = sumOf(partitions, ({ bytes }) => bytes)
   const written = sumOf(partitions, ({ partition, end }) => distance(before?.partitions[partition]?.end, end))
   // Records that arrive while an end offset is unknown are never counted.
   const known = ({ partitions }: TopicSample) => sumOf(partitions, ({ end }) => Number(end !== undefined))
   const isComparable = before !== undefined && known(topic) > 0 && known(before) === known(topic)
   topic.rate = topic.meter.add(atMs, isComparable ? written : undefined)
-}
-
-function distance(from: number | undefined, to: number | undefined): number {
-  return from === undefined || to === undefined ? 0 : Math.max(0, to - from)
-}
-
-function groupOf(
-  { groupId: id, type, protocolType, state, offsets }: CommittedGroup,
-  topics: Topics,
-  meter: RateMeter,
-): GroupSample {
-  const positions: Position[] = []
-  const lags = new Map<TopicSample, number>()
-  for (const { topic, partition, offset, lag: told } of offsets) {
-    const read = topics.get(topic)
-    if (read === undefined || offset < 0) continue
-    const { start = 0, end } = read.partitions[partition] ?? {}
-    const lag = told ?? consumerLag(offset, end ?? 0, start)
-    positions.push({ topic, partition, offset, end, lag, lagSeconds: 0 })
-    lags.set(read, (lags.get(read) ?? 0) + lag)
-  }
-  for (const [topic, lag] of lags) {
-    topic.groups.push(id)
-    topic.lag = Math.max(topic.lag, lag)
-  }
-  const lag = sumOf(lags.values(), (one) => one)
-  return { id, type, protocolType, state, positions, lag, lagSeconds: 0, rate: undefined, meter }
-}
-
-async function addLagSeconds(
-  groups: readonly GroupSample[],
-  { clock, topics, ages, atMs }: { clock: Clock; topics: Topics; ages: RecordAges; atMs: number },
-): Promise<void> {
-  const positions = groups.flatMap((group) => group.positions)
-  const ends = positions.flatMap(({ topic, partition, end }) =>
-    end === undefined ? [] : [{ topic, partition, offset: end }],
-  )
-  await nextTurn(clock)
-  ages.noteEnds(atMs, ends)
-  await nextTurn(clock)
-  const behind = positions.filter(({ lag }) => lag > 0).sort((a, b) => b.lag - a.lag)
-  const places = behind.map(({ topic, partition, offset }) => {
-    return { topic, partition, offset: Math.max(offset, topics.get(topic)?.partitions[partition]?.start ?? 0) }
-  })
-  await ages.prepare(places)
-  behind.forEach((position, index) => {
-    position.lagSeconds = Math.max(0, Math.round((atMs - (ages.arrivalMs(places[index]!) ?? atMs)) / 1000))
-  })
-  for (const group of groups) group.lagSeconds = largestOf(group.positions, ({ lagSeconds }) => lagSeconds)
-}
-
-function commitRate({ positions, lag, meter }: GroupSample, before: GroupSample | undefined, atMs: number) {
-  // A group has no positions before its first commit, and while its coordinator is unavailable.
-  if (!before?.positions.length || positions.length === 0) return meter.add(atMs, undefined)
-  const offsets = new Map(before.positions.map(({ topic, partition, offset }) => [`${topic}/${partition}`, offset]))
-  const committed = sumOf(positions, (one) => distance(offsets.get(`${one.topic}/${one.partition}`), one.offset))
-  const rate = meter.add(atMs, committed)
-  // A rate of 0 with lag is the sign of a stuck group, but this one may only commit rarely.
-  return rate === 0 && lag > 0 && !meter.isFull ? undefined : rate
 }

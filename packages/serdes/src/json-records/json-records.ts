@@ -121,6 +121,18 @@ export class JsonRecords {
       .then((found) => decodeToJson(bytes, header, found, avroStyle))
   }
 
+  /** Returns the schema id or GUID of a value that `read` has not decoded, because the registry lacks that schema. */
+  findMissingSchema(
+    bytes: Uint8Array,
+    part: SerdeContext['part'],
+    headers: readonly RecordHeader[],
+  ): number | string | undefined {
+    const header = schemaHeaderIn(headers, part)
+    if (header === undefined && !hasPrefix(bytes)) return undefined
+    const id = header === undefined ? schemaIdOf(bytes) : guidOf(header)
+    return this.#codecs?.known(id) === 'none' ? id : undefined
+  }
+
   /** Returns the Protobuf message type of a value that `read` has already decoded, or `undefined` for other formats. */
   messageTypeOf(bytes: Uint8Array, { part }: SerdeContext, headers: readonly RecordHeader[]): string | undefined {
     const header = schemaHeaderIn(headers, part)
