@@ -1,5 +1,6 @@
 import { type Client, succeeded, type TopicMetadata } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
+import { InputError } from '../errors/user-errors.ts'
 import { counted } from '../output/amounts.ts'
 import { printNotice } from '../output/status-line.ts'
 
@@ -9,7 +10,14 @@ const CARRIED =
 
 /** Creates a topic with the source's partition count and its overrides for retention, compaction and size. */
 export async function createLike(source: Client, like: TopicMetadata, target: Client, name: string): Promise<void> {
-  const carried = (await settingsOf(source, like.name)).flatMap(({ name, value, source: origin }) =>
+  const settings = await settingsOf(source, like.name)
+  // The brokers' retention could delete records that the source keeps.
+  if (settings === undefined) {
+    throw new InputError(
+      `cannot create ${name} like ${like.name}, because this user lacks DescribeConfigs on the topic ${like.name}; grant that, or create ${name} first`,
+    )
+  }
+  const carried = settings.flatMap(({ name, value, source: origin }) =>
     origin === 'topic' && CARRIED.test(name) && value !== null ? [[name, value]] : [],
   )
   const configs = { ...Object.fromEntries(carried), 'message.timestamp.type': 'CreateTime' }
@@ -22,20 +30,22 @@ export async function createLike(source: Client, like: TopicMetadata, target: Cl
  * Returns the target's `max.message.bytes`, and warns if the broker will overwrite the timestamps of copied records.
  */
 export async function inspectTarget(target: Client, name: string): Promise<{ readonly batchBytesMax: number }> {
-  const settings = new Map((await settingsOf(target, name)).map(({ name, value }) => [name, value]))
+  const described = await settingsOf(target, name)
+  if (described === undefined)
+    printNotice(`this user lacks DescribeConfigs on the topic ${name}, so it is not known whether it keeps timestamps`)
+  const settings = new Map(described?.map(({ name, value }) => [name, value]))
   if (settings.get('message.timestamp.type') === 'LogAppendTime') {
     printNotice(`${name} has message.timestamp.type=LogAppendTime: the copies get new timestamps`)
   }
   return { batchBytesMax: Number(settings.get('max.message.bytes') ?? 1024 * 1024) }
 }
 
-/** Returns a topic's settings, or none if the user may read and write the topic but lacks DescribeConfigs. */
+/** Returns a topic's settings, or undefined if the user may read and write the topic but lacks DescribeConfigs. */
 async function settingsOf(client: Client, name: string) {
   try {
     return succeeded(await client.admin.configs.describe([{ type: 'topic', name }]))[0]!.settings
   } catch (error) {
     if (!(error instanceof KafkaError) || error.errorName !== 'TOPIC_AUTHORIZATION_FAILED') throw error
-    printNotice(`not authorized to describe the settings of ${name}; continuing without them`)
-    return []
+    return undefined
   }
 }

@@ -1,4 +1,4 @@
-import type { Admin, TopicMetadata, TopicToCreate } from '@ottla/client'
+import { type Admin, explainDenial, type TopicMetadata, type TopicToCreate } from '@ottla/client'
 import { normalizeSetting } from './resource-settings.ts'
 
 /** Lists how an existing topic differs from a request to create it, as in `partitions=3, not 6`. */
@@ -15,9 +15,13 @@ export async function findTopicDifferences(admin: Admin, wanted: TopicToCreate):
   const names = Object.keys(configs)
   const [described] = names.length === 0 ? [] : await admin.configs.describe([{ type: 'topic', name }], { names })
   // The permission to create a topic does not include reading its settings.
+  const unknown =
+    described?.error &&
+    `its settings, which could not be compared (${explainDenial(described.error) ?? described.error.message})`
   for (const one of described === undefined || described.error !== undefined ? [] : described.settings)
     compared.push([one.name, normalizeSetting(one.value ?? '', one), normalizeSetting(configs[one.name] ?? '', one)])
   return compared
     .filter(([, from, to]) => to !== undefined && from !== to)
     .map(([field, from, to]) => `${field}=${from}, not ${to}`)
+    .concat(unknown ?? [])
 }
