@@ -6,14 +6,11 @@ import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runOttla } from './testing/run-ottla.ts'
 import { ALL_SERVICES, createSite, eventually, formatNode } from './testing/secured-platform.ts'
+import { addTeams, connectorLoginOf } from './testing/team-grants.ts'
 import { EXEMPT_ROUTES, listTenantRequests } from './testing/tenant-requests.ts'
 
 /** Facts about the shop's topics that no request of the other team contains. */
 const FACTS = /shop\.(ledger|totals)|surcharge|zebra|987654321|shop-secret/i
-const LOGINS = ['producer', 'consumer', 'admin'].map((client) => `${client}.override.sasl.jaas.config`)
-const jaas = (user) =>
-  `org.apache.kafka.common.security.scram.ScramLoginModule required username="${user}" password="${user}-secret";`
-const ownLogins = (user) => Object.fromEntries(LOGINS.map((name) => [name, jaas(user)]))
 
 /** Makes every server of a process append its routes to a file, so that the test cannot miss a new one. */
 const listRoutesInto = (file) => `
@@ -91,25 +88,13 @@ test('two teams share all services with the permissions of the manual, and learn
   const node = await formatNode(site, 'shared', 'store')
   await node.start(['schema-registry'])
   const admin = await node.logIn('admin')
-  for (const name of ['services', 'shop', 'hr', 'auditor'])
-    await admin.admin.scramUsers.set([{ user: name, mechanism: 'SCRAM-SHA-512', password: `${name}-secret` }])
-  for (const line of [
-    'services --operation all --topic _schemas --topic _dek_registry_keys --group schema-registry',
-    'services --operation all --prefixed --transactional-id schema-registry- --topic connect- --group connect-',
-    'services --operation all --prefixed --topic _confluent-ksql-default_ --group _confluent-ksql-default_ --transactional-id _confluent-ksql-default_',
-    'services --operation write --operation describe --transactional-id default_',
-    'services --operation write --operation create --topic default_ksql_processing_log',
-    'services --operation read --operation write --operation describe-configs --prefixed --topic shop. --topic hr.',
-    ...['shop', 'hr'].map(
-      (team) =>
-        `${team} --operation all --prefixed --topic ${team}. --group ${team}. --group connect-${team}. --group ottla-replay:${team}.`,
-    ),
-    'auditor --operation describe --operation describe-configs --cluster --topic shop.ledger',
-  ])
-    await node.ottla(`acls allow ${line} --yes`)
+  const settings = await addTeams(node, ['shop', 'hr'])
+  await admin.admin.scramUsers.set([{ user: 'auditor', mechanism: 'SCRAM-SHA-512', password: 'auditor-secret' }])
+  await node.ottla(
+    'acls allow auditor --operation describe --operation describe-configs --cluster --topic shop.ledger --yes',
+  )
   const [preload, routeFile] = ['list-routes.mjs', 'routes'].map((name) => join(site, name))
   writeFileSync(preload, listRoutesInto(routeFile))
-  const settings = { 'rest.kafka.logins.by.name': true, 'basic.auth.user.info': 'services:services-secret' }
   await node.start(ALL_SERVICES, node.writeLogin('services', settings), ['--import', pathToFileURL(preload).href])
 
   async function call(user, service, method, path, body, more = {}) {
@@ -194,13 +179,13 @@ test('two teams share all services with the permissions of the manual, and learn
   const putReport = (user, name, config) => call(user, 'connect', 'PUT', `/connectors/${name}/config`, config)
   expect(await putReport('shop', 'shop.report', report)).toMatchObject({
     status: 403,
-    text: expect.stringContaining(LOGINS[1]),
+    text: expect.stringContaining('consumer.override.sasl.jaas.config'),
   })
   for (const setting of ['connection.password', 'connector.class']) {
-    const borrowing = { ...report, ...ownLogins('shop'), [setting]: `\${env:SECRET}` }
+    const borrowing = { ...report, ...connectorLoginOf('shop'), [setting]: `\${env:SECRET}` }
     expect((await putReport('shop', 'shop.report', borrowing)).text).toContain('uses a config provider')
   }
-  await succeed('shop', 'connect', 'PUT', '/connectors/shop.report/config', { ...report, ...ownLogins('shop') })
+  await succeed('shop', 'connect', 'PUT', '/connectors/shop.report/config', { ...report, ...connectorLoginOf('shop') })
   await succeed('admin', 'tables', 'POST', '/tables', { topic: 'shop.ledger', name: 'sales' })
   await eventually(async () => {
     expect(await succeed('shop', 'connect', 'GET', '/connectors/shop.report/offsets')).toMatchObject({ offsets: [{}] })
@@ -210,7 +195,7 @@ test('two teams share all services with the permissions of the manual, and learn
   await succeed(...sql('hr', "CREATE STREAM staff (n INT) WITH (KAFKA_TOPIC='hr.staff', FORMAT='AVRO', PARTITIONS=1)"))
 
   // A connector's login limits its topics, and an auditor sees it without its secrets.
-  await putReport('hr', 'hr.theft', { ...report, topics: 'shop.orders', ...ownLogins('hr') })
+  await putReport('hr', 'hr.theft', { ...report, topics: 'shop.orders', ...connectorLoginOf('hr') })
   await eventually(async () =>
     expect((await call('hr', 'connect', 'GET', '/connectors/hr.theft/status')).text).toMatch(
       /FAILED.*KafkaError: topic shop.orders/,
@@ -298,7 +283,7 @@ test('two teams share all services with the permissions of the manual, and learn
     )
   }
   const { 'audit.url': _url, 'audit.account.key': _key, ...plain } = report
-  const requests = listTenantRequests(clusterId, queryId, { ...plain, topics: 'hr.staff', ...ownLogins('hr') })
+  const requests = listTenantRequests(clusterId, queryId, { ...plain, topics: 'hr.staff', ...connectorLoginOf('hr') })
   const covered = new Set([...requests.map(({ route }) => route), ...Object.keys(EXEMPT_ROUTES)])
   expect.soft(invalid.filter((route) => !covered.has(route.replace('/contexts/:context', '')))).toEqual([])
   const sessions = { hr: await signIn(call, 'hr'), admin: await signIn(call, 'admin') }

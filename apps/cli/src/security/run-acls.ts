@@ -16,6 +16,7 @@ import {
   roleOperations,
   rulesOn,
 } from '@ottla/operations'
+import { listServiceNeeds, listTeamNeeds } from '@ottla/operations/internal/team-rules'
 import { aclHostOf, bindingOf, describeAcl, isAddressRange, WILDCARD } from '@ottla/security/acl'
 import { type QuorumAccess, withAnyAdmin } from '../connection/controller-access.ts'
 import { InputError, UsageError } from '../errors/report.ts'
@@ -38,6 +39,8 @@ export interface AclsOptions extends QuorumAccess, AclResourceNames, PolicyFlags
   readonly applicationId: string
   readonly inputTopic: readonly string[]
   readonly outputTopic?: readonly string[]
+  readonly prefix: readonly string[]
+  readonly sqlServiceId?: string
   readonly output: OutputFormat
 }
 
@@ -83,6 +86,15 @@ function allowRoles(principal: string, roles: readonly ClientRole[], options: Ac
 
 export function streams(principal: string, options: AclsOptions): Promise<void> {
   return write({ permission: 'allow', principal, needs: listStreamsNeeds(options) }, options)
+}
+
+export function team(principal: string, options: AclsOptions): Promise<void> {
+  return write({ permission: 'allow', principal, needs: options.prefix.flatMap(listTeamNeeds) }, options)
+}
+
+export function services(principal: string, options: AclsOptions): Promise<void> {
+  const needs = listServiceNeeds(options.prefix, options.sqlServiceId)
+  return write({ permission: 'allow', principal, needs }, options)
 }
 
 export function remove(principal: string | undefined, options: AclsOptions): Promise<void> {

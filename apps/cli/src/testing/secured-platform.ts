@@ -124,6 +124,7 @@ export async function formatNode(site: string, name: string, store: string) {
     bootstrap,
     serverFile,
     addressOf,
+    loginOf,
     /** Writes a file for `--with-config` with the login of a user. */
     writeLogin: (user: string, settings: object) => write(user, { ...loginOf(user), ...settings }),
     stop: (signal?: NodeJS.Signals) => stop(signal),

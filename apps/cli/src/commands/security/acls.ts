@@ -15,7 +15,7 @@ export const OPERATION = [
 ] as const
 const PREFIXED = ['--prefixed', 'treat resource names as prefixes'] as const
 
-/** `ottla acls list|allow|deny|producer|consumer|streams|remove|why` */
+/** `ottla acls list|allow|deny|producer|consumer|streams|team|services|remove|why` */
 export function aclsCommand(): Command {
   const acls = new Command('acls').description('Manage ACLs and explain authorization decisions.')
   const add = (name: string, description: string) =>
@@ -53,6 +53,16 @@ export function aclsCommand(): Command {
     .requiredOption('--application-id <id>', 'the application.id setting')
     .requiredOption('--input-topic <name>', 'a topic that the application reads; can be repeated', collectValues)
     .option('--output-topic <name>', 'a topic that the application writes to; can be repeated', collectValues)
+  writing(
+    'team',
+    'Give a team all permissions on the names with its prefix, also in the services and tools.',
+  ).requiredOption('--prefix <prefix>', "the start of the team's names, such as shop.; can be repeated", collectValues)
+  writing(
+    'services',
+    'Add the ACLs that the registry, Connect, the SQL server and the table server need to serve teams.',
+  )
+    .requiredOption('--prefix <prefix>', "a team's prefix; can be repeated", collectValues)
+    .option('--sql-service-id <id>', "the SQL server's ksql.service.id (default: default_)")
   filterOptions(confirmOptions(add('remove', 'Remove the ACLs of a principal or a resource.')))
     .option(...PREFIXED)
     .addOption(outputOption())
@@ -78,6 +88,7 @@ Examples:
   ottla acls producer ann --topic orders
   ottla acls consumer billing --topic orders --group billing
   ottla acls streams counter --application-id counter --input-topic words --output-topic totals
+  ottla acls team shop --prefix shop.
   ottla acls deny '*' --operation delete --topic prod. --prefixed
   ottla acls why ann --topic orders`,
   )

@@ -1,0 +1,232 @@
+// @ts-nocheck
+
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { BadRecordError, string } from '@ottla/client'
+import { findPostgres, startPostgres } from '@ottla/connect-databases/testing'
+import { KafkaStreams, StreamsBuilder } from '@ottla/streams'
+import { expect, onTestFinished, test, vi } from 'vitest'
+import { runOttla } from './testing/run-ottla.ts'
+import { ALL_SERVICES, createSite, eventually, formatNode } from './testing/secured-platform.ts'
+import { addTeams, connectorLoginOf } from './testing/team-grants.ts'
+
+const SLOW = { tags: 'slow', timeout: 400_000 }
+
+/** Starts a cluster on which the teams `shop` and `bank` and the services have only the permissions of the manual. */
+async function startShared() {
+  const site = createSite()
+  const node = await formatNode(site, 'shared', 'store')
+  await node.start(['schema-registry'])
+  const settings = await addTeams(node, ['shop', 'bank'])
+  await node.start(ALL_SERVICES, node.writeLogin('services', settings))
+  const registry = `http://${node.addressOf('schema-registry')}`
+  for (const one of ['connect', 'tables', 'sql'])
+    vi.stubEnv(`OTTLA_${one.toUpperCase()}_URL`, `http://${node.addressOf(one)}`)
+  vi.stubEnv('OTTLA_REGISTRY', registry)
+  onTestFinished(() => void vi.unstubAllEnvs())
+  const login = node.writeLogin('shop', { 'basic.auth.user.info': 'shop:shop-secret' })
+  const shop = await node.logIn('shop')
+  return {
+    site,
+    node,
+    shop,
+    registry,
+    async ottla(...args) {
+      const { code, out, err } = await runOttla(...args, '--command-config', login)
+      expect(code, out + err).toBe(0)
+      expect(out + err).not.toMatch(/lacks|not authorized/i)
+      return out + err
+    },
+    async call(user, service, method, path, body) {
+      const headers = { authorization: `Basic ${btoa(`${user}:${user}-secret`)}`, 'content-type': 'application/json' }
+      const response = await fetch(`http://${node.addressOf(service)}${path}`, {
+        method,
+        headers,
+        body: JSON.stringify(body),
+      })
+      return `${response.status} ${await response.text()}`
+    },
+    async read(topic) {
+      const values = []
+      const range = { topic, partition: 0, from: 'earliest', until: 'end', isolation: 'read-committed' }
+      for await (const { value } of shop.read(range)) values.push(Buffer.from(value).toString())
+      return values
+    },
+  }
+}
+
+test('a team runs applications and tools with the permissions of the manual', SLOW, async () => {
+  const { site, node, shop, ottla, read } = await startShared()
+  for (const name of ['orders', 'dead', 'counts', 'jobs', 'failed'])
+    await ottla('topics', 'create', `shop.${name}`, '--partitions', '1', '-c', 'retention.ms=-1')
+
+  const producer = shop.producer({ transactionalId: 'shop.checkout' })
+  await producer.begin()
+  await producer.send('shop.orders', [
+    { key: 'a', value: 'good' },
+    { key: 'b', value: 'bad' },
+  ])
+  await producer.commit()
+  const handle = async ({ value }) => {
+    if (Buffer.from(value).toString() === 'bad') throw new BadRecordError('it is bad')
+  }
+
+  const consumer = shop.consumer({ groupId: 'shop.billing', topics: ['shop.orders'], autoOffsetReset: 'earliest' })
+  const consuming = consumer.run({ eachRecord: handle, onFailure: { deadLetterTopic: 'shop.dead' } })
+  await eventually(async () => expect(await read('shop.dead')).toEqual(['bad']))
+  await Promise.all([consumer.close(), consuming])
+  await ottla('dead-letters', 'replay', 'shop.dead', '--yes')
+  await ottla('copy', 'shop.orders', 'shop.copy')
+  expect(await read('shop.copy')).toEqual(['good', 'bad', 'bad'])
+  expect(await ottla('configs', 'describe', '--topic', 'shop.copy')).toMatch(/retention\.ms\W+-1/)
+
+  await node.ottla('acls consumer bank --topic shop.orders --yes')
+  const copied = await runOttla('copy', 'shop.orders', 'bank.copy', '--command-config', node.writeLogin('bank', {}))
+  expect(copied).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('lacks DescribeConfigs on the topic shop.orders'),
+  })
+
+  await ottla('configs', 'set', '--group', 'shop.workers', 'share.auto.offset.reset=earliest')
+  await shop.produce('shop.jobs', [{ value: 'bad' }])
+  const worker = shop.shareConsumer({ groupId: 'shop.workers', topics: ['shop.jobs'] })
+  const working = worker.run({ eachRecord: handle, onFailure: { deadLetterTopic: 'shop.failed' } })
+  await eventually(async () => expect(await read('shop.failed')).toEqual(['bad']))
+  await Promise.all([worker.close(), working])
+
+  const builder = new StreamsBuilder()
+  const serdes = { key: string(), value: string() }
+  builder
+    .stream('shop.orders', serdes)
+    .groupBy((_key, value) => value, serdes)
+    .count()
+    .toStream()
+    .mapValues(String)
+    .to('shop.counts', serdes)
+  const streams = new KafkaStreams(builder.build(), {
+    client: shop,
+    applicationId: 'shop.counter',
+    defaults: 'safe-v2',
+    stateDir: join(site, 'state'),
+  })
+  onTestFinished(() => streams.close())
+  await streams.start()
+  await eventually(async () => expect(await read('shop.counts')).toContain('2'))
+})
+
+test('a team runs queries, an archive and a rebuild with the permissions of the manual', SLOW, async () => {
+  const { site, shop, registry, ottla, call, read } = await startShared()
+  const sql = (user, ksql) => call(user, 'sql', 'POST', '/ksql', { ksql })
+  const file = join(site, 'kafka.yaml')
+  const archive = {
+    'connector.class': 'IcebergSink',
+    topics: 'shop.large',
+    'key.converter': 'org.apache.kafka.connect.converters.ByteArrayConverter',
+    'value.converter': 'io.confluent.connect.avro.AvroConverter',
+    'value.converter.schema.registry.url': registry,
+    'iceberg.catalog.warehouse': join(site, 'lake'),
+    'iceberg.control.commit.interval-ms': 1000,
+    ...connectorLoginOf('shop'),
+  }
+  const statements = [
+    "CREATE STREAM shop_sales (item STRING, cents INT) WITH (KAFKA_TOPIC='shop.sales', VALUE_FORMAT='JSON');",
+    "CREATE STREAM shop_large WITH (KAFKA_TOPIC='shop.large', VALUE_FORMAT='AVRO') AS SELECT * FROM shop_sales WHERE cents > 5;",
+    "CREATE TABLE shop_sums WITH (KAFKA_TOPIC='shop.sums') AS SELECT item, SUM(cents) cents FROM shop_sales GROUP BY item;",
+  ]
+  const topics = { 'shop.sales': { partitions: 1, config: { 'retention.ms': -1 } } }
+  writeFileSync(
+    file,
+    JSON.stringify({
+      defaults: 'safe-v2',
+      topics,
+      sql: statements,
+      connectors: { 'shop.archive': { config: archive } },
+    }),
+  )
+  await ottla('apply', file, '--yes')
+  await shop.produce('shop.sales', [{ value: '{"item":"pen","cents":7}' }])
+  expect(await ottla('configs', 'describe', '--topic', 'shop.large')).toMatch(/retention\.ms\W+-1/)
+  await eventually(async () =>
+    expect(await call('shop', 'connect', 'GET', '/connectors/shop.archive/offsets')).toContain('kafka_offset'),
+  )
+  expect(
+    await sql('shop', 'REBUILD TABLE shop_sums AS SELECT item, SUM(cents * 2) cents FROM shop_sales GROUP BY item;'),
+  ).toMatch(/^200 /)
+  await eventually(async () => expect((await read('shop.sums')).at(-1)).toBe('{"CENTS":14}'))
+})
+
+test.skipIf(!findPostgres())('a team runs a sync with the permissions of the manual', SLOW, async () => {
+  const { ottla } = await startShared()
+  const server = await startPostgres()
+  onTestFinished(() => server.stop())
+  await server.sql('postgres', 'CREATE DATABASE copy')
+  await server.sql(
+    'postgres',
+    "CREATE TABLE orders (id int PRIMARY KEY, note text); INSERT INTO orders VALUES (1, 'pen')",
+  )
+  const urlOf = (name) =>
+    `postgresql://${server.user}:${encodeURIComponent(server.password)}@127.0.0.1:${server.port}/${name}`
+  const sync = (...args) => ottla('sync', ...args, '--user', 'shop:shop-secret')
+  const logins = Object.entries(connectorLoginOf('shop')).flatMap(([name, value]) => [
+    '--set-source',
+    `${name}=${value}`,
+    '--set-sink',
+    `${name}=${value}`,
+  ])
+  await sync('create', 'shop', '--defaults', 'safe-v2', '--from', urlOf('postgres'), '--to', urlOf('copy'), ...logins)
+  await eventually(() => sync('verify', 'shop'))
+  expect(await sync('status', 'shop')).toContain('streaming')
+  await sync('delete', 'shop', '--yes')
+})
+
+test('no error names what another team has built on a shared topic', SLOW, async () => {
+  const { node, call } = await startShared()
+  await node.ottla('acls consumer bank --topic shop.orders --topic shop.Money --yes')
+  await node.ottla('acls allow bank --operation all --prefixed --topic :.takeover: --yes')
+  const registry = (user, method, path, body) => call(user, 'schema-registry', method, path, body)
+  const sql = (user, ksql) => call(user, 'sql', 'POST', '/ksql', { ksql })
+  const succeed = (send) => eventually(async () => expect(await send()).toMatch(/^200 /))
+  const references = [{ name: 'Money', subject: 'shop.Money', version: 1 }]
+  const stream = (name, columns = '') =>
+    `CREATE OR REPLACE STREAM ${name} (n INT${columns}) WITH (KAFKA_TOPIC='shop.${name}', FORMAT='JSON', PARTITIONS=1);`
+  await succeed(() =>
+    registry('shop', 'POST', '/subjects/shop.Money/versions', { schema: '{"type":"fixed","name":"Money","size":8}' }),
+  )
+  await succeed(() =>
+    registry('bank', 'POST', '/subjects/bank.takeover-value/versions', {
+      schema: '{"type":"array","items":"Money"}',
+      references,
+    }),
+  )
+  await succeed(() => registry('bank', 'POST', '/subjects/:.takeover:bids/versions', { schema: '"string"' }))
+  await succeed(() => registry('shop', 'PUT', '/mode/shop.old', { mode: 'IMPORT' }))
+  await succeed(() => sql('shop', stream('orders') + stream('spare')))
+  await succeed(() =>
+    sql('bank', "CREATE STREAM takeover WITH (KAFKA_TOPIC='bank.takeover2') AS SELECT * FROM orders;"),
+  )
+
+  const importAs = (user, id) => registry(user, 'POST', '/subjects/shop.old/versions', { schema: '"int"', id })
+  for (const [ask, expected] of [
+    [(user) => registry(user, 'DELETE', '/subjects/shop.Money'), /^422 .*referenced by one that you may not read/],
+    [(user) => registry(user, 'DELETE', '/subjects/shop.Money/versions/1'), /^422 /],
+    [(user) => importAs(user, 2), /^422 .*belongs to another schema/],
+    [(user) => registry(user, 'GET', '/contexts'), /^200 \["\."\]$/],
+    [(user) => sql(user, 'DROP STREAM orders;'), /^400 .*used by a query that you may not see/],
+    [(user) => sql(user, stream('orders', ' KEY, m INT')), /^400 .*cannot be replaced/],
+  ]) {
+    const response = await ask('shop')
+    expect.soft(response).toMatch(expected)
+    expect.soft(response).not.toMatch(/takeover/i)
+    expect.soft(await ask('admin')).toMatch(/takeover/i)
+  }
+  expect(await sql('shop', 'ALTER STREAM orders SWAP WITH spare;')).toMatch(
+    /^200 .*still read shop.orders: a query that you may not see\./,
+  )
+
+  expect(await importAs('shop', 2 ** 31 - 1)).toMatch(/^403 .*IDs above/)
+  expect(await importAs('admin', 2 ** 31)).toMatch(/^422 /)
+  expect(await importAs('admin', 2 ** 31 - 1)).toMatch(/^200 /)
+  expect(await registry('bank', 'POST', '/subjects/bank.next/versions', { schema: '"long"' })).toMatch(
+    /^422 .*no IDs left/,
+  )
+})
