@@ -51,6 +51,7 @@ async function startVersion(site: Site, version: string): Promise<Version> {
 
 /** Asks the instances in turn, as a client behind a load balancer does. */
 async function lookUpTotals({ urls }: Version): Promise<Row[]> {
+  const errors: string[] = []
   for (let attempt = 0, endMs = Date.now() + RETRY_MS; ; attempt++) {
     const [isLast, settledMs] = [Date.now() > endMs, Date.now() - SETTLED_MS]
     const { isOk, text } = await probe(`${urls[attempt % urls.length]}/stores/totals/entries?limit=10000`)
@@ -63,7 +64,8 @@ async function lookUpTotals({ urls }: Version): Promise<Row[]> {
         String(value),
       ])
     }
-    if (isLast) throw new Error(text)
+    errors[attempt % urls.length] = isOk ? 'it is catching up' : text
+    if (isLast) throw new Error(errors.join('; '))
     await delay(250)
   }
 }
