@@ -99,8 +99,8 @@ export class PostgresClient {
     })
   }
 
-  async rows(text: string, values?: readonly SqlValue[]): Promise<TextRow[]> {
-    return (await this.query(text, values)).rows
+  async rows(text: string, values?: readonly SqlValue[], name?: string): Promise<TextRow[]> {
+    return (await this.query(text, values, name)).rows
   }
 
   /** Closes the connection without waiting for the server, which may be unreachable. */

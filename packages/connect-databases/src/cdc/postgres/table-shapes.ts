@@ -112,7 +112,9 @@ export async function readShapes(
   { client, settings, version }: Session,
   oids: readonly number[],
 ): Promise<Map<number, TableShape>> {
-  const rows = await client.rows(shapesQuery(version), [settings['publication.name'], `{${oids}}`])
+  // A read checks its table for each chunk, and planning the query takes longer than running it.
+  const name = oids.length === 1 ? 'ottla_shape' : undefined
+  const rows = await client.rows(shapesQuery(version), [settings['publication.name'], `{${oids}}`], name)
   const shapes = rows.map(([json]) => JSON.parse(json!) as TableShape)
   const listTypes = ({ columns }: TableShape) => columns.map(({ typeOid }) => typeOid)
   const listNeeded = await readDefinedTypes(client, shapes.flatMap(listTypes))
