@@ -37,6 +37,8 @@ export interface CopySource<Cell, Mark> extends Pick<LogProbe, 'findEnd'> {
   open(id: TableId, resumed?: Mark): Promise<TableRead<Cell, Mark>>
   /** Returns the SQL types of the columns that a target of the same kind should keep. */
   readTypes(id: TableId): Promise<ReadonlyMap<string, string>>
+  /** Whether a migration that the task has yet to reach in the log has changed the type of a column. */
+  isRetypedLater?(id: TableId): Promise<boolean>
   readDeclaredTypes?(id: TableId): Promise<DeclaredTypes | undefined>
   /** Returns a time of the server, such that every earlier change is either noticed or before the log's current end. */
   readTime(): Promise<number>

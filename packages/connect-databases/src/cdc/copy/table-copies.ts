@@ -243,6 +243,9 @@ export class TableCopies<Cell, Mark> {
   async #alter(source: CopySource<Cell, Mark>, offset: SourcePosition): Promise<ChangeEvent[]> {
     const { state, alteration, timeMs } = this.#alterations[0]!
     const layout = await describeLayout(alteration, source, this.#settings)
+    // The layout has today's types, which may not hold the values from this point of the log.
+    if (layout.types?.size && (await source.isRetypedLater?.(state.id)))
+      this.request(state.id, 'a later statement has changed the type of a column')
     const events: ChangeEvent[] = []
     try {
       if (state.state === 'streaming') events.push(alterationEvent(this.#events, alteration, layout, timeMs))

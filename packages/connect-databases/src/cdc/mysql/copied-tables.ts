@@ -1,5 +1,5 @@
 import { ConnectError, type SourcePosition } from '@ottla/connect'
-import { explainFailure, SqlError } from '../../sql/sql-error.ts'
+import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { type CopySource, TableBusy, TableChanged, type TableRead } from '../copy/copy-source.ts'
 import { type CopyState, isStreamed } from '../copy/copy-states.ts'
 import type { TableCopies } from '../copy/table-copies.ts'
@@ -9,7 +9,7 @@ import type { RangeDatabase } from '../signals/snapshot-database.ts'
 import type { BinlogSession } from './binlog-session.ts'
 import type { RequestedReads } from './requested-reads.ts'
 import { Catalog } from './schema/catalog.ts'
-import type { ColumnChanges } from './schema/column-changes.ts'
+import { type ColumnChanges, isRetyped } from './schema/column-changes.ts'
 import { applyStatement, quoteTable, type StatementEffect } from './schema/ddl-statements.ts'
 import type { Table } from './schema/table.ts'
 import type { ServerConnection } from './server/server-connection.ts'
@@ -183,6 +183,18 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
     return new Map(rows.map(([name, type, collation]) => [name!, collation ? `${type} COLLATE ${collation}` : type!]))
   }
 
+  async isRetypedLater(id: TableId): Promise<boolean> {
+    const { control, catalog } = this.#session
+    try {
+      const now = this.#parse(id, (await control.query(`SHOW CREATE TABLE ${quoteTable(id)}`))[0]![1]!)
+      return isRetyped(catalog.find(id)?.columns ?? [], now.columns)
+    } catch (error) {
+      if (error instanceof SqlError && UNKNOWN_TABLE.test(error.code ?? '')) return false
+      if (error instanceof ConnectError && !isTransient(error)) return true
+      throw error
+    }
+  }
+
   async readTime(): Promise<number> {
     return Number((await this.#session.control.query('SELECT UNIX_TIMESTAMP()'))[0]![0]) * 1000
   }
@@ -254,17 +266,14 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
    * connection whose transaction sees no later change.
    */
   async #begin(id: TableId) {
-    const { control, catalog } = this.#session
+    const { control } = this.#session
     await control.query(`SET SESSION lock_wait_timeout = 1, time_zone = '+00:00'`)
     await this.#reads.query(ISOLATION)
     await control.query(`LOCK TABLES ${quoteTable(id)} READ`)
     try {
       const { file, position } = await readLogEnd(control)
       const sql = (await control.query(`SHOW CREATE TABLE ${quoteTable(id)}`))[0]![1]!
-      const scratch = new Catalog(catalog.serverCharset, 0)
-      const { failure } = applyStatement(scratch, sql, id.schema)
-      const [table] = scratch.listTables(id.schema)
-      if (table === undefined) throw new ConnectError(`its definition cannot be read: ${failure?.error.message}`)
+      const table = this.#parse(id, sql)
       // Another unique key may have nulls, and the schema history does not notice when it is dropped.
       const keyNames = /^ {2}PRIMARY KEY /m.test(sql) ? table.keyNames : []
       const definition: Table = { ...table, keyNames }
@@ -273,6 +282,14 @@ export class CopiedTables implements CopySource<Cell, ReadMark> {
     } finally {
       await control.query('UNLOCK TABLES')
     }
+  }
+
+  #parse(id: TableId, sql: string): Table {
+    const scratch = new Catalog(this.#session.catalog.serverCharset, 0)
+    const { failure } = applyStatement(scratch, sql, id.schema)
+    const [table] = scratch.listTables(id.schema)
+    if (table === undefined) throw new ConnectError(`its definition cannot be read: ${failure?.error.message}`)
+    return table
   }
 
   async #openSnapshot(id: TableId): Promise<ServerConnection> {

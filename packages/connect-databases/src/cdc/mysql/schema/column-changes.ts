@@ -40,6 +40,23 @@ export function keepsValues(before: Column, after: Column): boolean {
   return now.kind === 'text' && now.typeName === 'VARCHAR' ? old.length! <= now.length! : old.length === now.length
 }
 
+/** Whether a column of a statement has a type in `shown`, the server's own description, that may not hold its values. */
+export function isRetyped(written: readonly Column[], shown: readonly Column[]): boolean {
+  return written.some((column) => {
+    const other = shown.find(({ name }) => isSameName(name, column.name))
+    // MariaDB shows JSON as LONGTEXT.
+    if (other === undefined || (column.kind === 'json' && other.typeName === 'LONGTEXT')) return false
+    const [old, now] = [withoutSynonym(column), withoutSynonym(other)]
+    const isSized = old.kind !== 'integer' && old.length !== undefined && now.length !== undefined
+    return (
+      old.kind !== now.kind ||
+      (old.kind === 'integer' && old.typeName !== now.typeName) ||
+      (isSized && (now.length! < old.length! || (now.scale ?? 0) !== (old.scale ?? 0))) ||
+      labelsOf(old).some((label) => !labelsOf(now).includes(label))
+    )
+  })
+}
+
 /** Returns undefined if a name has passed from one column to another. */
 export function describeColumnChanges(
   before: readonly Column[],
