@@ -103,7 +103,10 @@ export const binlogSettings = {
   'bigint.unsigned.handling.mode': choice(['long', 'precise'], 'long').describe(
     'Whether BIGINT UNSIGNED is an int64, in which values from 2^63 are negative, or a Decimal.',
   ),
-  'enable.time.adjuster': flag(true, 'Whether a year below 100 is read as one from 1970 to 2069.'),
+  'enable.time.adjuster': flag(
+    true,
+    'Whether a year below 100 is read as one from 1970 to 2069. With copy.exact, it never is.',
+  ),
   converters: list().describe('Names for converters. The only NAME.type is TinyIntOneToBooleanConverter.'),
   'inconsistent.schema.handling.mode': choice(['fail', 'warn', 'skip'], 'fail').describe(
     'How to handle rows that do not match the schema history. With warn and skip, they are lost.',

@@ -186,7 +186,7 @@ function mapDecimal(type: FieldType, scale: number): Mapping {
 
 function mapTime({ kind, length = 0 }: Column, settings: BinlogSettings): Mapping {
   const isConnect = settings['time.precision.mode'] === 'connect'
-  const adjust = settings['enable.time.adjuster'] ? expandYear : (year: number) => year
+  const adjust = settings['enable.time.adjuster'] && !settings['copy.exact'] ? expandYear : (year: number) => year
   const days = ({ year, month, day }: CivilTime) => daysSinceEpoch(adjust(year), month, day)
   const milliseconds = (time: CivilTime) => days(time) * DAY_MS + Math.floor(time.micros / 1000)
   if (kind === 'time') {
