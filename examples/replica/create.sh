@@ -1,1 +1,1 @@
-ottla sync create shop --from "$SOURCE_URL" --to "$TARGET_URL"
+ottla sync create shop --defaults safe-v2 --from "$SOURCE_URL" --to "$TARGET_URL"

@@ -67,7 +67,9 @@ export async function describeSyncTables(connect: ConnectApi, client: Client, sy
     const state = stop ? (stop.code === 'TABLE_BLOCKED' ? 'blocked' : 'stopped') : isBehind ? 'behind' : offset.state
     const [end, next = 0] = [topic === '' ? 0 : ends.get(topic), applied.get(topic)]
     const lag = end === undefined ? null : Math.max(0, end - next)
-    const own = gaps.filter(({ subject }) => [table, topic, `${topic}-0`].includes(subject))
+    const own = gaps.filter(
+      ({ subject }) => [table, topic, `${topic}-0`].includes(subject) || subject.startsWith(`${table}.`),
+    )
     const hasLostRecords = (stop && state === 'stopped') || own.some(({ subject }) => subject === `${topic}-0`)
     const sentMs =
       offset.state === 'polled'

@@ -217,15 +217,66 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
       "CREATE EXTENSION citext; ALTER TABLE authors ADD handle citext; INSERT INTO authors VALUES (2, 'Ann')",
     )
     expect.soft(await succeed('verify', 'blog')).toMatch(/lacks the extension citext.*public\.authors/)
-    expect
-      .soft(
-        site
-          .log()
-          .match(/.*the target lacks the type.*/g)
-          ?.at(-1) ?? '',
-      )
-      .toMatch(/authors.*handle.*citext/)
+    expect(await succeed('status', 'blog')).toMatch(/lacks the type citext, so the column handle of authors/)
+    await postgres.sql('blog_copy', 'CREATE EXTENSION citext')
+    await succeed('repair', 'blog', 'authors')
+    await succeed('verify', 'blog')
+    expect(await succeed('status', 'blog')).not.toMatch(/citext/)
     await succeed('delete', 'blog', '--yes')
+  })
+
+  test('follows a column of MariaDB that is added and retyped at once, without a gap', async () => {
+    const { mariadb, urlOf, connectUrl } = site
+    await mariadb.sql('mysql', 'CREATE DATABASE retyped; CREATE DATABASE retyped_copy')
+    await mariadb.sql(
+      'retyped',
+      "CREATE TABLE t (id int PRIMARY KEY, day date DEFAULT '0001-01-01'); INSERT INTO t (id) VALUES (1)",
+    )
+    await succeed('create', 'retyped', '--from', urlOf(mariadb, 'retyped'), '--to', urlOf(mariadb, 'retyped_copy'))
+    await succeed('verify', 'retyped')
+    const source = `${connectUrl}/connectors/sync-retyped-source`
+    await fetch(`${source}/stop`, { method: 'PUT' })
+    await eventually(async () => expect(await (await fetch(`${source}/status`)).json()).toMatchObject({ tasks: [] }))
+    await mariadb.sql(
+      'retyped',
+      "ALTER TABLE t ADD c varchar(9) DEFAULT 'none'; INSERT INTO t VALUES (2, '0069-01-01', 'two'); UPDATE t SET c = id; ALTER TABLE t MODIFY c int",
+    )
+    await fetch(`${source}/resume`, { method: 'PUT' })
+    await eventually(() => succeed('verify', 'retyped'))
+    expect(site.log()).not.toMatch(/TABLE_STOPPED.*retyped|retyped.*TABLE_STOPPED/)
+    expect(await succeed('status', 'retyped')).not.toMatch(/^gap /m)
+    await succeed('delete', 'retyped', '--yes')
+  })
+
+  test("goes on after a lossy value with safe-v2, and copies Debezium's placeholder as a value", async () => {
+    const { postgres, urlOf } = site
+    for (const name of ['odd', 'odd_copy']) await postgres.sql('postgres', `CREATE DATABASE ${name}`)
+    await postgres.sql(
+      'odd',
+      'CREATE TABLE hours (id int PRIMARY KEY, opens timetz); CREATE TABLE notes (id int PRIMARY KEY, body text, big text)',
+    )
+    await succeed(
+      'create',
+      'odd',
+      '--defaults',
+      'safe-v2',
+      '--from',
+      urlOf(postgres, 'odd'),
+      '--to',
+      urlOf(postgres, 'odd_copy'),
+    )
+    await succeed('verify', 'odd')
+    await postgres.sql('odd', "INSERT INTO hours VALUES (1, '09:00+02')")
+    const large = 'SELECT string_agg(md5(n::text), $$$$) FROM generate_series(1, 500) n'
+    await postgres.sql(
+      'odd',
+      `INSERT INTO notes VALUES (1, '__debezium_unavailable_value', NULL), (2, 'a', (${large}))`,
+    )
+    await postgres.sql('odd', "UPDATE notes SET body = 'b' WHERE id = 2")
+    expect(await succeed('verify', 'odd', 'notes', '--wait', '60s')).toContain('2 rows, equal')
+    const status = JSON.parse(await succeed('status', 'odd', '-o', 'json'))
+    expect(status.tables).toMatchObject([{ table: 'public.hours', gaps: 1 }, { gaps: 0 }])
+    await succeed('delete', 'odd', '--yes')
   })
 
   test.each(['database', 'tables'])(

@@ -77,14 +77,21 @@ export function sourceSettings(name: string, isIceberg: boolean): Properties {
 
 /** The settings with which a new sync uses compact records. Each has many rows, so the sink takes fewer at a time, and a wait for a new topic would be much of a first copy. */
 export const compactSettings = {
-  // Each chunk costs the source a query of its catalog.
-  source: { 'copy.record.format': 'compact', 'incremental.snapshot.chunk.size': '16384' },
+  source: { 'copy.record.format': 'compact' },
   sink: {
     'consumer.override.max.poll.records': '100',
     // The other tables wait until the sink has written what it has fetched of one that is being read.
     'consumer.override.max.partition.fetch.bytes': String(256 * 1024),
     'consumer.override.metadata.max.age.ms': '1000',
   },
+}
+
+/** The settings of both connectors of a new sync with `safe-v2`. */
+export const safeSettings = {
+  // A gap concerns one table, and a repair closes it, so it must not stop all the others.
+  'task.on.gap': 'continue',
+  // A database that Debezium has filled can have that program's placeholder as a value.
+  'unavailable.value.placeholder': '__ottla_unchanged_5d41c7e2',
 }
 
 function sinkSettings(name: string): Properties {

@@ -20,6 +20,7 @@ import {
   labelOf,
   listSettings,
   namesOf,
+  safeSettings,
   selectTables,
   sourceSettings,
 } from './connector-settings.ts'
@@ -99,13 +100,18 @@ export async function planSync({
       ...(defaults && { defaults }),
       ...overrides.sink,
     }
-    const chooseForm = (workerDefaults: string | undefined) =>
-      isCompact(source, workerDefaults)
-        ? {
-            source: { ...source, ...compactSettings.source, ...overrides.source },
-            sink: { ...sink, ...compactSettings.sink, ...overrides.sink },
-          }
-        : { source, sink }
+    const chooseForm = (workerDefaults: string | undefined) => {
+      const isSafe = listSafeNames(parseDefaultsName(source.defaults ?? workerDefaults)).includes('safe-v2')
+      const format = overrides.source?.['copy.record.format']?.trim().toLowerCase()
+      const isCompact = format === undefined ? isSafe : format === 'compact'
+      const complete = (role: 'source' | 'sink', settings: Properties) => ({
+        ...settings,
+        ...(isSafe && safeSettings),
+        ...(isCompact && compactSettings[role]),
+        ...overrides[role],
+      })
+      return { source: complete('source', source), sink: complete('sink', sink) }
+    }
     return {
       tables,
       unused,
@@ -119,14 +125,6 @@ export async function planSync({
       withWorkerDefaults: chooseForm,
     }
   })
-}
-
-function isCompact(
-  { defaults, 'copy.record.format': format }: Properties,
-  workerDefaults: string | undefined,
-): boolean {
-  if (format !== undefined) return format.trim().toLowerCase() === 'compact'
-  return listSafeNames(parseDefaultsName(defaults ?? workerDefaults)).includes('safe-v2')
 }
 
 async function inspectTarget(

@@ -163,6 +163,11 @@ const sources = {
     'Have the source read the table again. It does so by itself if its copy.sink.connectors names the sink',
     'stop',
   ),
+  TYPE_REPLACED: certain(
+    "a sink has given a column another type, because the target lacks the source's extension",
+    'The copy has all values, but may compare and sort them differently.',
+    'Run CREATE EXTENSION in the target, and have the table read again',
+  ),
   TABLE_BLOCKED: certain(
     "a view or another object in the target prevents a table's migration, so the sink lets that table wait",
     "The table's copy is outdated. Its changes stay in the topic.",

@@ -277,9 +277,10 @@ export class TargetCopies {
     if (database.dialect.name === 'PostgreSQL' && source?.connector === 'postgresql') {
       for (const [column, type] of types ?? []) {
         if (accepted?.includes(type)) continue
-        context.logger.warn(
-          { table: live.name.name, column, type },
-          'the target lacks the type of a column, so the copy may compare its values differently; create the extension there, and copy the table again',
+        const detail = `the target lacks the type ${type}, so the column ${column} of ${live.name.name} has another`
+        context.reportGap?.(
+          { code: 'TYPE_REPLACED', subject: row.originalTopic, at: `${column} ${type}`, detail },
+          { onGap: 'continue' },
         )
       }
     }
