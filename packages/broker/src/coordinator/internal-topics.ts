@@ -80,10 +80,17 @@ export class InternalTopics {
     return { partition, brokerId: partitions[partition]!.leader }
   }
 
+  #describe(topic: CoordinatorTopic) {
+    const config = this.#config()
+    return topic === SHARE_GROUP_STATE
+      ? shareStateTopic(config, this.#metadata.image.brokers.size)
+      : topicFor(topic, config)
+  }
+
   #logFailure(topic: CoordinatorTopic, { errorName, message }: KafkaError): void {
     const logger = this.#limitedLoggers.get(topic) ?? rateLimited(this.#logger, this.#clock, LOG_INTERVAL_MS)
     this.#limitedLoggers.set(topic, logger)
-    const setting = `${replicationSettings[topic]}=${topicFor(topic, this.#config()).replicationFactor}`
+    const setting = `${replicationSettings[topic]}=${this.#describe(topic).replicationFactor}`
     const advice = errorName === 'INVALID_REPLICATION_FACTOR' && { remedy: `start more brokers, or lower ${setting}` }
     logger.warn({ topic, errorName, reason: message, ...advice }, 'creating the topic of a coordinator failed')
   }
@@ -91,8 +98,7 @@ export class InternalTopics {
   async #ensure(topic: CoordinatorTopic): Promise<MetadataImage> {
     if (!this.#metadata.image.topicsByName.has(topic)) {
       const creating =
-        this.#creating.get(topic) ??
-        this.create(topicFor(topic, this.#config())).finally(() => this.#creating.delete(topic))
+        this.#creating.get(topic) ?? this.create(this.#describe(topic)).finally(() => this.#creating.delete(topic))
       this.#creating.set(topic, creating)
       await creating
     }
@@ -125,7 +131,6 @@ export class InternalTopics {
 const BROKER_PRINCIPAL = 'User:ANONYMOUS'
 
 function topicFor(topic: CoordinatorTopic, config: BrokerConfig) {
-  if (topic === SHARE_GROUP_STATE) return shareStateTopic(config)
   const isOffsets = topic === CONSUMER_OFFSETS
   const configs = isOffsets
     ? { 'compression.type': 'producer', 'cleanup.policy': 'compact', 'segment.bytes': config.offsetsTopicSegmentBytes }
@@ -149,16 +154,22 @@ function topicFor(topic: CoordinatorTopic, config: BrokerConfig) {
  * compaction would drop updates that are still needed. Instead, the share coordinator deletes the records that a
  * snapshot replaces.
  */
-function shareStateTopic(config: BrokerConfig) {
+export function shareStateTopic(config: BrokerConfig, brokerCount: number) {
+  // The files of small clusters lower the offsets topic's factor, but many are older than share groups.
+  const wanted = config.shareCoordinatorStateTopicReplicationFactor
+  const isSet = Object.values(config.layers).some((texts) => texts.has(replicationSettings[SHARE_GROUP_STATE]))
+  const isLowered = !isSet && brokerCount < wanted && config.offsetsTopicReplicationFactor < wanted
+  const replicationFactor = isLowered ? config.offsetsTopicReplicationFactor : wanted
+  const minIsr = config.shareCoordinatorStateTopicMinIsr
   return {
     name: SHARE_GROUP_STATE,
     numPartitions: config.shareCoordinatorStateTopicNumPartitions,
-    replicationFactor: config.shareCoordinatorStateTopicReplicationFactor,
+    replicationFactor,
     configs: listOf({
       'compression.type': 'producer',
       'cleanup.policy': 'delete',
       'segment.bytes': config.shareCoordinatorStateTopicSegmentBytes,
-      'min.insync.replicas': config.shareCoordinatorStateTopicMinIsr,
+      'min.insync.replicas': isLowered ? Math.min(minIsr, replicationFactor) : minIsr,
       'retention.ms': -1,
     }),
   }
