@@ -14,9 +14,9 @@ const all = Object.values(definitions).flatMap(({ settings }) => [...settings])
 
 describe('the settings tables', () => {
   it('contain the settings of Kafka 4.4.0, those only in 3.9.1, and those added by Ottla', () => {
-    expect(brokerDefinition.settings.size).toBe(500)
+    expect(brokerDefinition.settings.size).toBe(501)
     expect(topicDefinition.settings.size).toBe(47)
-    expect(groupDefinition.settings.size).toBe(30)
+    expect(groupDefinition.settings.size).toBe(31)
   })
 
   it('list each broker setting under exactly one subject', () => {

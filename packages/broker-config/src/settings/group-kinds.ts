@@ -51,7 +51,7 @@ export const groupKindsSettings = {
   'group.share.assignors': setting(
     list().default('simple'),
     'read-only',
-    'The assignor of share groups. Ottla always uses simple.',
+    'The assignor of share groups. Ottla uses simple for groups beyond group.share.full.assignment.max.size.',
     { support: 'no-effect' },
   ),
   'group.share.assignment.interval.ms': setting(
@@ -124,6 +124,12 @@ export const groupKindsSettings = {
     int32().min(1).default('2000'),
     'read-only',
     "The maximum number of share sessions on a broker. A session holds a share consumer's partitions between fetches.",
+  ),
+  'group.share.full.assignment.max.size': setting(
+    int32().min(0).max(100000).default('10000'),
+    'read-only',
+    'Every member of a share group gets all partitions of its topics while members times partitions is at most this. In a larger group, the partitions are divided as in Apache Kafka, which does not have this setting.',
+    { isInternal: true },
   ),
   'group.share.lookahead.max.entries': setting(
     int32().min(0).default('5000000'),

@@ -82,6 +82,12 @@ export const groupSettings = {
     'Whether the headers ottla.delay.ms and ottla.deliver.at.ms control when a record is delivered. Apache Kafka does not have this setting.',
     { isInternal: true },
   ),
+  'share.priority.header.enable': setting(
+    boolean().default('false'),
+    'cluster-wide',
+    'Whether records with a higher number in the header ottla.priority are delivered first. Apache Kafka does not have this setting.',
+    { isInternal: true },
+  ),
   'share.priority.key.prefixes': setting(
     list()
       .refine('at most 16 prefixes', (prefixes) => prefixes.length <= 16)

@@ -25,6 +25,7 @@ export function groupConfigOf(config: BrokerConfig, image: MetadataImage): Group
     writesKafka3Offsets: metadataVersionOf(image.features) <= MetadataVersion.V3_9,
     share: {
       groupSizeMax: config.groupShareMaxSize,
+      fullAssignmentSizeMax: config.groupShareFullAssignmentMaxSize,
       initializeRetryIntervalMs: Math.max(config.groupShareInitializeRetryIntervalMs, config.offsetsCommitTimeoutMs),
       ofGroup: (groupId) =>
         resolveShareGroupConfig(config, image.configs.get(configKey(ConfigResourceType.GROUP, groupId))),

@@ -18,6 +18,7 @@ export interface ShareGroupConfig {
   readonly copiesDeadRecords: boolean
   readonly delayMs: number
   readonly readsDelayHeaders: boolean
+  readonly readsPriorityHeader: boolean
   readonly priorityKeyPrefixes: readonly string[]
 }
 
@@ -39,11 +40,13 @@ export function resolveShareGroupConfig(broker: BrokerConfig, own: SettingTexts 
     copiesDeadRecords: ownValue(own, 'errors.deadletterqueue.copy.record.enable') ?? false,
     delayMs: ownValue(own, 'share.delivery.delay.ms') ?? 0,
     readsDelayHeaders: ownValue(own, 'share.delivery.delay.headers.enable') ?? false,
+    readsPriorityHeader: ownValue(own, 'share.priority.header.enable') ?? false,
     priorityKeyPrefixes: ownValue(own, 'share.priority.key.prefixes') ?? [],
   }
 }
 
 /** Whether the leader must inspect records before delivery, for delays or priorities. */
-export function looksAhead({ delayMs, readsDelayHeaders, priorityKeyPrefixes }: ShareGroupConfig): boolean {
-  return delayMs > 0 || readsDelayHeaders || priorityKeyPrefixes.length > 0
+export function looksAhead(config: ShareGroupConfig): boolean {
+  const { delayMs, readsDelayHeaders, readsPriorityHeader, priorityKeyPrefixes } = config
+  return delayMs > 0 || readsDelayHeaders || readsPriorityHeader || priorityKeyPrefixes.length > 0
 }

@@ -50,9 +50,18 @@ export const handler = defineHandler<ShareFetchRequest, ShareFetchResponse>({
         const { errorCode, errorMessage } = errorFields(each.error)
         exchange.answer(each, { acknowledgeErrorCode: errorCode, acknowledgeErrorMessage: errorMessage }, each.error)
       }
-      if (extensionIn(deliveryLimitQuery, request, QUERY_TAGS_MAX) === undefined) return exchange.response()
-      const count = exchange.queues.configOf(exchange.groupId).deliveryCountLimit
-      return { ...exchange.response(), unknownTags: asExtension(deliveryLimit, { count }) }
+      const query = extensionIn(deliveryLimitQuery, request, QUERY_TAGS_MAX)
+      if (query === undefined) return exchange.response()
+      const config = exchange.queues.configOf(exchange.groupId)
+      const rules = {
+        count: config.deliveryCountLimit,
+        takesBack: true,
+        hasDeadLetterTopic: config.deadLetterTopic !== '',
+        ignoresDelays: !config.readsDelayHeaders,
+        ignoresPriorities: !config.readsPriorityHeader,
+        oldestDueAgeMs: query.wantsAge && !session.isClosed ? await findOldestAgeMs(session, exchange, context) : -1,
+      }
+      return { ...exchange.response(), unknownTags: asExtension(deliveryLimit, rules) }
     }),
 
   failed: (_request, errorCode) => ({ errorCode }),
@@ -139,6 +148,23 @@ async function fetchRecords(
   context.whenSent(() => access.topics.replicas.release(lent))
   // The records are already acquired, so they are sent even if they exceed the quota.
   context.throttle(broker.quotas.chargeSent(context, sizeBytes))
+}
+
+/** Returns how long the oldest available record of a session's partitions has been due, or -1 if one cannot be read. */
+async function findOldestAgeMs(session: ShareSession, exchange: Exchange, { broker }: RequestContext): Promise<number> {
+  let oldestMs = Number.POSITIVE_INFINITY
+  try {
+    for (const id of [...session.partitions.values()]) {
+      if (session.isClosed) return -1
+      const partition = exchange.queues.partitionOf(session, exchange.authorized(id))
+      oldestMs = Math.min(oldestMs, await partition.findOldestDueMs())
+    }
+  } catch (error) {
+    // The next fetch of records reports the error for its partition.
+    if (error instanceof KafkaError) return -1
+    throw error
+  }
+  return Math.max(0, Math.round(broker.clock.now() - oldestMs))
 }
 
 /** Merges adjacent offset ranges with the same delivery count, up to the member's requested batch size. */

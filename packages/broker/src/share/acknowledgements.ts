@@ -17,6 +17,8 @@ export interface Acknowledgement {
   readonly type: number
   /** The consumer's error message, which Ottla's client sends for inclusion in dead letters. */
   readonly failure?: string
+  /** Whether a release leaves the delivery count as it was before, because the records have not failed. */
+  readonly isUncounted?: boolean
 }
 
 const FAILURE_LENGTH_MAX = 1_000
@@ -32,7 +34,7 @@ export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], may
     if (firstOffset > lastOffset || !Number.isSafeInteger(lastOffset)) throw reject('is not a valid range')
     if (firstOffset <= (ranges.at(-1)?.last ?? -1)) throw reject('is out of order')
     if (types.length !== 1 && types.length !== lastOffset - firstOffset + 1) throw reject(`has ${types.length} types`)
-    const failure = readFailure(batch, reject)
+    const details = readDetails(batch, reject)
     let first = firstOffset
     for (let index = 0; index < types.length; index += 1) {
       const type = types[index]!
@@ -40,18 +42,19 @@ export function acknowledgementsOf(batches: readonly AcknowledgementBatch[], may
       if (type < AcknowledgeType.GAP || type > AcknowledgeType.RENEW) throw reject(`has the unknown type ${type}`)
       if (type === AcknowledgeType.RENEW && !mayRenew) throw reject('renews records, but IsRenewAck is not set')
       const last = index === types.length - 1 ? lastOffset : firstOffset + index
-      ranges.push(failure === undefined ? { first, last, type } : { first, last, type, failure })
+      ranges.push({ first, last, type, ...details })
       first = last + 1
     }
   }
   return ranges
 }
 
-function readFailure(batch: AcknowledgementBatch, reject: (problem: string) => KafkaError): string | undefined {
+function readDetails(batch: AcknowledgementBatch, reject: (problem: string) => KafkaError) {
   try {
-    const message = extensionIn(deliveryFailure, batch, FAILURE_TAGS_MAX)?.message
+    const { message, isUncounted } = extensionIn(deliveryFailure, batch, FAILURE_TAGS_MAX) ?? {}
+    if (isUncounted) return { isUncounted }
     // Copy the string, because a slice would keep the whole original in memory until the dead letter is written.
-    return message && Buffer.from(message.slice(0, FAILURE_LENGTH_MAX)).toString()
+    return message ? { failure: Buffer.from(message.slice(0, FAILURE_LENGTH_MAX)).toString() } : undefined
   } catch (error) {
     throw error instanceof DecodeError ? reject('has an error text that cannot be read') : error
   }

@@ -22,6 +22,13 @@ export interface BacklogOptions {
   readonly onDue: () => void
 }
 
+/** Consecutive records with the same rules. `dueMs` is 0 if they are due, which they have been since `sinceMs`. */
+interface Placed extends OffsetRun {
+  readonly priority: number
+  readonly dueMs: number
+  sinceMs: number
+}
+
 /**
  * The due times of delayed records are rounded up to a multiple of this, so that adjacent records can share one backlog
  * entry.
@@ -34,6 +41,10 @@ const TIMER_MS_MAX = 1_000
  * up the broker-wide limit on such entries.
  */
 const OWN_ENTRIES = 1_000
+/** The precision of the times since which records are due. Records of the same second share one entry. */
+const SINCE_TICK_MS = 1_000
+/** Bounds the search for the oldest of them. Only delays in scattered order make more entries. */
+const SINCE_ENTRIES_MAX = 50_000
 
 /**
  * The pending records of a share partition whose group uses delivery delays or priorities. Each available record is
@@ -54,6 +65,8 @@ export class Backlog {
    * delayed record has never been delivered.
    */
   readonly #waiting = new DueHeap()
+  /** The records of all queues, each with the time since which it is due. */
+  readonly #dueSince = new OffsetRuns()
   /** One past the highest offset that has been sorted into a priority queue or the heap of delayed records. */
   #sortedTo = 0
   #countedEntries = 0
@@ -83,6 +96,22 @@ export class Backlog {
     return this.#queues[0]!.runCount === 0
   }
 
+  /** Returns when the oldest queued record became due, or infinity if there is none. */
+  findOldestDueMs(): number {
+    let oldestMs = Number.POSITIVE_INFINITY
+    let count = 0
+    for (const { value } of this.#dueSince.within()) {
+      oldestMs = Math.min(oldestMs, value)
+      if (++count === SINCE_ENTRIES_MAX) break
+    }
+    return oldestMs
+  }
+
+  /** Must be called for the offsets that have left a queue. */
+  onTaken(ranges: readonly OffsetRange[]): void {
+    for (const { first, last } of ranges) this.#dueSince.delete(first, last)
+  }
+
   /**
    * Whether the broker's limit on backlog entries leaves room to add this record. A record that a consumer has released
    * can always be added again.
@@ -101,21 +130,23 @@ export class Backlog {
     const nowMs = clock.now()
     let hasRecord = records.moveNext()
     for (const { first, last, value } of deliveries.available.within(span.first, span.last)) {
-      let open: { first: number; last: number; value: number; priority: number; dueMs: number } | undefined
+      let open: (Placed & { last: number }) | undefined
       for (; hasRecord && records.offset <= last; hasRecord = records.moveNext()) {
         const { offset } = records
         if (offset < first) continue
         const priority = this.rules.priorityOf(records)
-        const wantedMs = value === 0 ? this.rules.dueMsOf(records) : 0
-        const dueMs = wantedMs <= nowMs ? 0 : Math.ceil(wantedMs / TICK_MS) * TICK_MS
+        const wantedMs = this.rules.dueMsOf(records)
+        const dueMs = value > 0 || wantedMs <= nowMs ? 0 : Math.ceil(wantedMs / TICK_MS) * TICK_MS
+        const sinceMs = Math.min(nowMs, Math.max(wantedMs, records.timestamp < 0 ? nowMs : records.timestamp))
         if (open?.last === offset - 1 && open.priority === priority && open.dueMs === dueMs) {
           open.last = offset
+          open.sinceMs = Math.min(open.sinceMs, sinceMs)
           continue
         }
-        if (open !== undefined) this.#place(open, open.priority, open.dueMs)
-        open = { first: offset, last: offset, value, priority, dueMs }
+        if (open !== undefined) this.#place(open)
+        open = { first: offset, last: offset, value, priority, dueMs, sinceMs }
       }
-      if (open !== undefined) this.#place(open, open.priority, open.dueMs)
+      if (open !== undefined) this.#place(open)
     }
     // The remaining offsets have no records, because compaction removed them.
     deliveries.discard(deliveries.available, span)
@@ -127,8 +158,9 @@ export class Backlog {
    * do with them.
    */
   passOn(span: OffsetRange): void {
-    const { available } = this.#options.deliveries
-    for (const run of available.within(span.first, span.last)) this.#place(run, this.rules.lowestPriority, 0)
+    const { deliveries, clock } = this.#options
+    const place = { priority: this.rules.lowestPriority, dueMs: 0, sinceMs: clock.now() }
+    for (const run of deliveries.available.within(span.first, span.last)) this.#place({ ...run, ...place })
     this.#sorted(span)
   }
 
@@ -137,7 +169,9 @@ export class Backlog {
    * `Backlog` entries, so that delivered records no longer count against its limit.
    */
   trim(): void {
-    for (const queue of this.#queues) queue.delete(0, this.#options.deliveries.startOffset - 1)
+    const last = this.#options.deliveries.startOffset - 1
+    for (const queue of this.#queues) queue.delete(0, last)
+    this.#dueSince.delete(0, last)
     this.#count()
   }
 
@@ -163,11 +197,15 @@ export class Backlog {
     this.#countedEntries = 0
   }
 
-  #place(run: OffsetRun, priority: number, dueMs: number): void {
-    const { first, last, value } = run
+  #place({ first, last, value, priority, dueMs, sinceMs }: Placed): void {
     this.#options.deliveries.available.delete(first, last)
-    if (dueMs === 0) this.#queues[priority]!.set(first, last, value)
+    if (dueMs === 0) this.#enqueue({ first, last, value }, priority, sinceMs)
     else this.#waiting.push(dueMs, { first, last, value: priority })
+  }
+
+  #enqueue({ first, last, value }: OffsetRun, priority: number, sinceMs: number): void {
+    this.#queues[priority]!.set(first, last, value)
+    this.#dueSince.set(first, last, Math.ceil(sinceMs / SINCE_TICK_MS) * SINCE_TICK_MS)
   }
 
   #sorted({ last }: OffsetRange): void {
@@ -197,8 +235,9 @@ export class Backlog {
     const nowMs = this.#options.clock.now()
     this.#timer = undefined
     while (this.#waiting.nextDueMs <= nowMs) {
+      const dueMs = this.#waiting.nextDueMs
       const { first, last, value: priority } = this.#waiting.pop()
-      this.#queues[priority]!.set(first, last, 0)
+      this.#enqueue({ first, last, value: 0 }, priority, dueMs)
     }
     this.prefetcher.lookAt(this.#waiting, nowMs)
     this.trim()

@@ -95,7 +95,6 @@ export class Deliveries {
   #changes: StateBatch[] = []
   #hasChanges = false
   #startOffset: number
-  #storedStartOffset: number
   /** One past the highest offset that has been acquired. */
   #endOffset: number
 
@@ -124,7 +123,6 @@ export class Deliveries {
       }
     }
     this.#advance()
-    this.#storedStartOffset = this.#startOffset
   }
 
   /** Takes over the records whose dead letters a Kafka broker had begun to write. The state does not store their cause. */
@@ -149,13 +147,9 @@ export class Deliveries {
     return this.#hasChanges
   }
 
-  /**
-   * Whether the group's record lock limit allows this record to be acquired. As in Kafka, the limit applies to the
-   * distance from the start offset to this offset. A group with delays or priorities skips waiting records, so for such
-   * a group the limit applies to the number of locked records instead.
-   */
-  mayAcquire(offset: number): boolean {
-    return this.#roomFrom(offset) > 0
+  /** Whether the group's record lock limit allows another record to be acquired. */
+  get mayAcquire(): boolean {
+    return this.#room > 0
   }
 
   /**
@@ -179,7 +173,7 @@ export class Deliveries {
           maxRecords = Math.min(maxRecords, suspectsMax - limits.takenCount)
           isStrict = true
         }
-        const room = Math.min(maxRecords - count, this.#roomFrom(first, count))
+        const room = Math.min(maxRecords, this.#room) - count
         isFull = room <= 0 && (isStrict || count === countBefore)
         if (isFull) break
         const end = isStrict ? Math.min(last, first + room - 1) : last
@@ -215,9 +209,11 @@ export class Deliveries {
       throw new KafkaError('INVALID_RECORD_STATE', `The member does not hold the lock of offset ${offset}.`)
     }
     const renewed: OffsetRun[] = []
-    for (const { first, last, type, failure } of acknowledgements) {
+    for (const { first, last, type, failure, isUncounted } of acknowledgements) {
       for (const run of this.#locks.unlock(first, last)) {
         if (type === AcknowledgeType.RENEW) renewed.push(run)
+        // An acquisition is not persisted, so there is nothing to write.
+        else if (type === AcknowledgeType.RELEASE && isUncounted) this.available.set(run.first, run.last, run.value - 1)
         else if (type === AcknowledgeType.RELEASE) this.#release([run], failure)
         else if (type === AcknowledgeType.REJECT) this.#setAside({ ...run, cause: 'rejected', failure })
         else this.#finishLocked(run, type === AcknowledgeType.ACCEPT ? 'ACKNOWLEDGED' : 'ARCHIVED')
@@ -243,15 +239,20 @@ export class Deliveries {
     this.#finish(run, 'ARCHIVED')
   }
 
-  /** Advances to a new log start offset. Earlier records are dropped, whatever their state. */
-  skipTo(offset: number): void {
-    if (offset <= this.#startOffset) return
+  /**
+   * Advances to a new log start offset. Earlier records are dropped, whatever their state. Returns how many of them
+   * were not finished.
+   */
+  skipTo(offset: number): number {
+    if (offset <= this.#startOffset) return 0
+    const lostCount = offset - this.#startOffset - countOf([...this.#finished.within(0, offset - 1)])
     this.#locks.unlock(0, offset - 1)
     this.available.delete(0, offset - 1)
     this.#finished.delete(0, offset - 1)
     this.#startOffset = offset
     this.#advance()
     this.touch()
+    return lostCount
   }
 
   /** Schedules a state write even if nothing has changed. */
@@ -269,7 +270,6 @@ export class Deliveries {
   }
 
   stored({ startOffset, stateBatches }: DeliveryChanges): void {
-    this.#storedStartOffset = startOffset
     this.#leaving.delete(0, startOffset - 1)
     for (const { firstOffset, lastOffset, deliveryState, deliveryCount } of stateBatches) {
       this.#leaving.delete(firstOffset, lastOffset)
@@ -285,13 +285,11 @@ export class Deliveries {
   }
 
   /**
-   * Returns how many more records may be acquired, starting at this offset. `takenCount` is the number of records that
-   * the fetch has already chosen but not locked yet.
+   * How many more records may be acquired. Kafka limits the distance from the start offset instead, so that one slow
+   * record stops its partition.
    */
-  #roomFrom(offset: number, takenCount = 0): number {
-    const config = this.#options.config()
-    if (looksAhead(config)) return config.recordLocksMax - this.#locks.count - this.#leaving.offsetCount - takenCount
-    return Math.max(this.#endOffset, this.#storedStartOffset + config.recordLocksMax) - offset
+  get #room(): number {
+    return this.#options.config().recordLocksMax - this.#locks.count - this.#leaving.offsetCount
   }
 
   /**
@@ -336,10 +334,10 @@ export class Deliveries {
     this.#finished.set(first, last, 0)
     this.#advance()
     const config = this.#options.config()
-    // With delays or priorities, millions of records may finish after an earlier one that still waits, so the start
-    // offset cannot pass them. Persist them all with the same state and delivery count, so that they fit in one state
-    // batch.
-    if (!looksAhead(config)) this.#note({ first, last, value }, DeliveryState[state])
+    // Millions of records may finish after an earlier one that is slow or still waits, so the start offset cannot pass
+    // them. Persist them all with the same state and delivery count, so that they fit in one state batch.
+    const isFarAhead = looksAhead(config) || first >= this.#startOffset + config.recordLocksMax
+    if (!isFarAhead) this.#note({ first, last, value }, DeliveryState[state])
     else this.#note({ first, last, value: Math.max(value, config.deliveryCountLimit) }, DeliveryState.ARCHIVED)
   }
 

@@ -42,6 +42,8 @@ export interface DispenserOptions {
   readonly deliveries: Deliveries
   readonly config: () => ShareGroupConfig
   readonly onDue: () => void
+  /** Called when the log has lost offsets that the group had not finished. */
+  readonly onDeleted: (count: number) => void
 }
 
 /** The most log reads per fetch. Scattered records need one read each. */
@@ -49,6 +51,8 @@ const READS_MAX = 64
 /** Returned instead of the next offset when the fetch can take no more records from this partition. */
 const FULL = Number.POSITIVE_INFINITY
 const SORT_BYTES = 1024 * 1024
+/** How many records are read to find the oldest one. The first may be transaction markers. */
+const AGE_RECORDS = 16
 
 /** Finds the next records of one share partition in the log, and locks them for a member. Calls must not overlap. */
 export class Dispenser {
@@ -78,9 +82,9 @@ export class Dispenser {
    * be read.
    */
   async dispense(limits: DispenseOptions): Promise<Portion> {
-    const { deliveries, partition } = this.#options
+    const { deliveries } = this.#options
     const portion = new Portion()
-    deliveries.skipTo(partition.log.servedStartOffset)
+    this.#skipDeleted()
     const backlog = this.#backlogAsConfigured()
     if (backlog !== undefined && this.#canSort(backlog)) {
       const isCutOff = await this.#sort(backlog).catch((error: unknown) => {
@@ -100,13 +104,39 @@ export class Dispenser {
     return portion
   }
 
+  /** Sorts the next records, so that `findOldestDueMs` knows of them while no member fetches. */
+  async lookAhead(): Promise<void> {
+    this.#skipDeleted()
+    const backlog = this.#backlogAsConfigured()
+    if (backlog !== undefined && this.#canSort(backlog)) await this.#sort(backlog)
+  }
+
+  /** Returns when the oldest available record became due, or infinity if none is. It may overlap other calls. */
+  async findOldestDueMs(): Promise<number> {
+    if (this.#backlog !== undefined) return this.#backlog.findOldestDueMs()
+    const { reader, deliveries } = this.#options
+    const { lowest } = deliveries.available
+    if (!reader.has(lowest)) return Number.POSITIVE_INFINITY
+    const read = await reader.read(lowest, AGE_RECORDS, SORT_BYTES)
+    const oldest = read.spans.find(({ isVoid, last }) => !isVoid && deliveries.available.from(0)!.first <= last)
+    const timestampMs = oldest === undefined ? -1 : new BatchView(oldest.bytes!).maxTimestamp
+    reader.release(read)
+    return timestampMs < 0 ? Number.POSITIVE_INFINITY : timestampMs
+  }
+
   close(): void {
     this.#isClosed = true
     this.#backlog?.close()
   }
 
+  #skipDeleted(): void {
+    const { deliveries, partition, onDeleted } = this.#options
+    const count = deliveries.skipTo(partition.log.servedStartOffset)
+    if (count > 0) onDeleted(count)
+  }
+
   #canTakeFrom(source: OffsetRuns | undefined, offset = source?.lowest): boolean {
-    return offset !== undefined && this.#options.reader.has(offset) && this.#options.deliveries.mayAcquire(offset)
+    return offset !== undefined && this.#options.reader.has(offset) && this.#options.deliveries.mayAcquire
   }
 
   async #fill(portion: Portion, source: OffsetRuns, limits: DispenseOptions): Promise<void> {
@@ -174,6 +204,7 @@ export class Dispenser {
   #acquire(portion: Portion, source: OffsetRuns, spans: readonly Span[], limits: DispenseOptions): Acquired {
     const left = { maxRecords: limits.maxRecords - portion.count, takenCount: limits.takenCount + portion.count }
     const acquired = this.#options.deliveries.acquire(source, spans, { ...limits, ...left })
+    this.#backlog?.onTaken([...acquired.runs, ...spans.filter(({ isVoid }) => isVoid)])
     portion.isSuspect = acquired.isSuspect
     portion.count += acquired.count
     return acquired

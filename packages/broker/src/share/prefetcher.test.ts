@@ -1,10 +1,10 @@
 import { connect, succeeded } from '@ottla/client'
 import { World } from '@ottla/platform/simulated'
+import { DELIVER_AT_HEADER } from '@ottla/protocol/internal/job-headers'
 import { afterEach, expect, it, vi } from 'vitest'
 import { SimulatedBroker } from '../testing/index.ts'
 import { PagePool } from './page-pool.ts'
 import { PartitionReader } from './partition-reader.ts'
-import { DELIVER_AT_HEADER } from './record-rules.ts'
 
 const COUNT = 3_000
 const textOf = (offset: number) => `${offset}`.padEnd(offset % 500 === 7 ? 10_000 : 40, '.')

@@ -102,10 +102,22 @@ export class SharePartition implements PartitionWatcher {
    * Acquires records. Call it only if `hasWork` is true. Rejects if the log cannot be read, leaving other members'
    * locks intact.
    */
-  async acquire(limits: DispenseOptions): Promise<Portion> {
+  acquire(limits: DispenseOptions): Promise<Portion> {
+    return this.#read(() => this.#loaded!.dispenser.dispense(limits))
+  }
+
+  /** Returns when the oldest available record became due, or infinity. Rejects if the log cannot be read. */
+  async findOldestDueMs(): Promise<number> {
+    const dispenser = this.#loaded?.dispenser
+    if (dispenser === undefined || this.#failure !== undefined) return Number.POSITIVE_INFINITY
+    if (this.hasWork) await this.#read(() => dispenser.lookAhead())
+    return dispenser.findOldestDueMs()
+  }
+
+  async #read<Result>(read: () => Promise<Result>): Promise<Result> {
     this.#isReading = true
     try {
-      return await this.#loaded!.dispenser.dispense(limits)
+      return await read()
     } finally {
       this.#isReading = false
       this.wakeOne()
@@ -120,6 +132,7 @@ export class SharePartition implements PartitionWatcher {
     const deadCount = deadLetters.count
     deliveries.acknowledge(memberId, acknowledgements)
     for (const { first, last, type } of acknowledgements) meter.acknowledgements[type]?.add(last - first + 1)
+    if (acknowledgements.some(({ isUncounted }) => isUncounted)) this.wakeOne()
     return new Promise((resolve) => {
       const timer = parts.clock.setTimer(ACKNOWLEDGE_TIMEOUT_MS, () =>
         resolve(new KafkaError('REQUEST_TIMED_OUT', 'The acknowledgement is not stored yet; the broker keeps trying.')),
@@ -238,7 +251,19 @@ export class SharePartition implements PartitionWatcher {
       payer: () => this.lastCaller,
       onFailure,
     })
-    const dispenser = new Dispenser({ context, partition, reader, deliveries, config, onDue: () => this.wakeOne() })
+    const dispenser = new Dispenser({
+      context,
+      partition,
+      reader,
+      deliveries,
+      config,
+      onDue: () => this.wakeOne(),
+      onDeleted: (count) =>
+        context.logger.warn(
+          { groupId: this.id.groupId, topic, partition: this.id.partition, count },
+          'records were deleted before their share group finished them; check the retention of the topic',
+        ),
+    })
     deliveries.resumeDeadLetters()
     return { deliveries, writer, deadLetters, dispenser }
   }

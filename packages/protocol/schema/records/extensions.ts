@@ -52,21 +52,35 @@ export const deliveryLimitQuery = record({
   name: 'DeliveryLimitQuery',
   about: 'Ottla only, in a ShareFetch request: asks for the delivery limit of the group.',
   ...extension,
-  fields: [],
+  // Also asks for the age of the oldest record that is due, which can cost a read of the log.
+  fields: [field('wantsAge', 'bool', '0+', { tag: 0 })],
 })
 
 export const deliveryLimit = record({
   name: 'DeliveryLimit',
   about: 'Ottla only, in a ShareFetch response: the maximum number of delivery attempts per record.',
   ...extension,
-  fields: [field('count', 'int32', '0+')],
+  fields: [
+    field('count', 'int32', '0+'),
+    // Whether the broker knows `isUncounted` of DeliveryFailure.
+    field('takesBack', 'bool', '0+', { tag: 0 }),
+    field('hasDeadLetterTopic', 'bool', '0+', { tag: 1 }),
+    field('ignoresDelays', 'bool', '0+', { tag: 2 }),
+    field('ignoresPriorities', 'bool', '0+', { tag: 3 }),
+    // How long the oldest available record of the session's partitions has been due. 0 if there is none, -1 if unknown.
+    field('oldestDueAgeMs', 'int64', '0+', { tag: 4, default: -1 }),
+  ],
 })
 
 export const deliveryFailure = record({
   name: 'DeliveryFailure',
   about: 'Ottla only, in an acknowledgement batch: why the worker failed, for the dead letters of its records.',
   ...extension,
-  fields: [field('message', 'string', '0+')],
+  fields: [
+    field('message', 'string', '0+'),
+    // With a release: the records have not failed, so this delivery does not count.
+    field('isUncounted', 'bool', '0+', { tag: 0 }),
+  ],
 })
 
 export const writeFailureReport = record({

@@ -188,11 +188,18 @@ const balancerReportFields: StructFields = [
 ]
 const deliveryFailureFields: StructFields = [
   { name: 'message', from: 0, to: 0 },
+  { name: 'isUncounted', from: 0, to: 0, unless: false },
 ]
 const deliveryLimitFields: StructFields = [
   { name: 'count', from: 0, to: 0 },
+  { name: 'takesBack', from: 0, to: 0, unless: false },
+  { name: 'hasDeadLetterTopic', from: 0, to: 0, unless: false },
+  { name: 'ignoresDelays', from: 0, to: 0, unless: false },
+  { name: 'ignoresPriorities', from: 0, to: 0, unless: false },
+  { name: 'oldestDueAgeMs', from: 0, to: 0, unless: -1 },
 ]
 const deliveryLimitQueryFields: StructFields = [
+  { name: 'wantsAge', from: 0, to: 0, unless: false },
 ]
 const diskUseQueryFields: StructFields = [
 ]

@@ -4,6 +4,8 @@
 export interface ShareConfig {
   /** The maximum number of members (`group.share.max.size`). */
   readonly groupSizeMax: number
+  /** Up to this many pairs of a member and a partition, every member gets all partitions of its topics. */
+  readonly fullAssignmentSizeMax?: number | undefined
   /** The backoff before state initialization is retried (`group.share.initialize.retry.interval.ms`). */
   readonly initializeRetryIntervalMs: number
   /** Returns a group's effective settings, including its overrides. The group need not exist. */

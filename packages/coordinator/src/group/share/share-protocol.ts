@@ -12,6 +12,7 @@ import { arePartitionsEqual, listed, NO_PARTITIONS, type TopicPartitions } from 
 import type { GroupRequestContext } from '../group-request-context.ts'
 import type { GroupTimers } from '../group-timers.ts'
 import type { TopicView } from '../topic-view.ts'
+import { assignFully } from './full-assignor.ts'
 import { allPartitions, filtered, unionOf, without } from './partition-sets.ts'
 import type { ShareConfig } from './share-config.ts'
 import { ShareGroup } from './share-group.ts'
@@ -197,7 +198,9 @@ export class ShareProtocol {
       topicIds: this.#topicIdsOf(member),
       current: group.target.get(member.memberId) ?? NO_PARTITIONS,
     }))
-    const targets = assignSimply(members, from.assignable)
+    const { fullAssignmentSizeMax = 0 } = this.#options.config()
+    const targets =
+      assignFully(members, from.assignable, fullAssignmentSizeMax) ?? assignSimply(members, from.assignable)
     for (const [memberId, target] of targets) {
       const known = group.target.get(memberId)
       if (known !== undefined && arePartitionsEqual(known, target)) continue

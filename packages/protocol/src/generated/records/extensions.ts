@@ -278,6 +278,8 @@ function createBalancerReportReportedDrain(
 /** Ottla only, in an acknowledgement batch: why the worker failed, for the dead letters of its records. */
 export interface DeliveryFailure {
   message: string
+  /** Tag 0. */
+  isUncounted: boolean
   unknownTags?: UnknownTag[]
 }
 
@@ -294,22 +296,40 @@ export const deliveryFailure: MessageCodec<DeliveryFailure> = {
 function readDeliveryFailure(reader: Reader, version: number): DeliveryFailure {
   checkVersion('DeliveryFailure', version, 0, 0)
   const message = reader.compactString()
-  const unknownTags = reader.unknownTags()
-  const value: DeliveryFailure = { message }
+  let isUncounted: boolean = false
+  let unknownTags: UnknownTag[] | undefined
+  for (let count = reader.tagCount(); count > 0; count--) {
+    const tag = reader.tag()
+    const size = reader.tagSize()
+    if (tag === 0) {
+      isUncounted = reader.bool()
+    } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
+  }
+  const value: DeliveryFailure = { message, isUncounted }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
 
 function writeDeliveryFailure(writer: Writer, value: MessageInput<DeliveryFailure>, version: number): void {
   checkVersion('DeliveryFailure', version, 0, 0)
-  const { message = '', unknownTags } = value
+  const { message = '', isUncounted = false, unknownTags } = value
   writer.compactString(message)
-  writer.unknownTags(unknownTags)
+  let tagCount = unknownTags === undefined ? 0 : unknownTags.length
+  const hasIsUncounted = isUncounted
+  if (hasIsUncounted) tagCount++
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'DeliveryFailure', version)
+  writer.unsignedVarint(tagCount)
+  if (hasIsUncounted) {
+    const mark = writer.beginTag(0)
+    writer.bool(isUncounted)
+    writer.endTag(mark)
+  }
+  if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
 }
 
 function createDeliveryFailure(value: MessageInput<DeliveryFailure> = {}): DeliveryFailure {
-  const { message = '', unknownTags } = value
-  const created: DeliveryFailure = { message }
+  const { message = '', isUncounted = false, unknownTags } = value
+  const created: DeliveryFailure = { message, isUncounted }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
@@ -317,6 +337,16 @@ function createDeliveryFailure(value: MessageInput<DeliveryFailure> = {}): Deliv
 /** Ottla only, in a ShareFetch response: the maximum number of delivery attempts per record. */
 export interface DeliveryLimit {
   count: number
+  /** Tag 0. */
+  takesBack: boolean
+  /** Tag 1. */
+  hasDeadLetterTopic: boolean
+  /** Tag 2. */
+  ignoresDelays: boolean
+  /** Tag 3. */
+  ignoresPriorities: boolean
+  /** Tag 4. Default -1. int64. */
+  oldestDueAgeMs: number
   unknownTags?: UnknownTag[]
 }
 
@@ -333,28 +363,124 @@ export const deliveryLimit: MessageCodec<DeliveryLimit> = {
 function readDeliveryLimit(reader: Reader, version: number): DeliveryLimit {
   checkVersion('DeliveryLimit', version, 0, 0)
   const countField = reader.int32()
-  const unknownTags = reader.unknownTags()
-  const value: DeliveryLimit = { count: countField }
+  let takesBack: boolean = false
+  let hasDeadLetterTopic: boolean = false
+  let ignoresDelays: boolean = false
+  let ignoresPriorities: boolean = false
+  let oldestDueAgeMs: number = -1
+  let unknownTags: UnknownTag[] | undefined
+  for (let count = reader.tagCount(); count > 0; count--) {
+    const tag = reader.tag()
+    const size = reader.tagSize()
+    if (tag === 0) {
+      takesBack = reader.bool()
+    } else if (tag === 1) {
+      hasDeadLetterTopic = reader.bool()
+    } else if (tag === 2) {
+      ignoresDelays = reader.bool()
+    } else if (tag === 3) {
+      ignoresPriorities = reader.bool()
+    } else if (tag === 4) {
+      oldestDueAgeMs = reader.int64()
+    } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
+  }
+  const value: DeliveryLimit = {
+    count: countField,
+    takesBack,
+    hasDeadLetterTopic,
+    ignoresDelays,
+    ignoresPriorities,
+    oldestDueAgeMs,
+  }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
 
 function writeDeliveryLimit(writer: Writer, value: MessageInput<DeliveryLimit>, version: number): void {
   checkVersion('DeliveryLimit', version, 0, 0)
-  const { count: countField = 0, unknownTags } = value
+  const {
+    count: countField = 0,
+    takesBack = false,
+    hasDeadLetterTopic = false,
+    ignoresDelays = false,
+    ignoresPriorities = false,
+    oldestDueAgeMs = -1,
+    unknownTags,
+  } = value
   writer.int32(countField)
-  writer.unknownTags(unknownTags)
+  let tagCount = unknownTags === undefined ? 0 : unknownTags.length
+  const hasTakesBack = takesBack
+  if (hasTakesBack) tagCount++
+  const hasHasDeadLetterTopic = hasDeadLetterTopic
+  if (hasHasDeadLetterTopic) tagCount++
+  const hasIgnoresDelays = ignoresDelays
+  if (hasIgnoresDelays) tagCount++
+  const hasIgnoresPriorities = ignoresPriorities
+  if (hasIgnoresPriorities) tagCount++
+  const hasOldestDueAgeMs = oldestDueAgeMs !== -1
+  if (hasOldestDueAgeMs) tagCount++
+  if (unknownTags !== undefined) {
+    rejectTag(unknownTags, 0, 'DeliveryLimit', version)
+    rejectTag(unknownTags, 1, 'DeliveryLimit', version)
+    rejectTag(unknownTags, 2, 'DeliveryLimit', version)
+    rejectTag(unknownTags, 3, 'DeliveryLimit', version)
+    rejectTag(unknownTags, 4, 'DeliveryLimit', version)
+  }
+  writer.unsignedVarint(tagCount)
+  if (hasTakesBack) {
+    const mark = writer.beginTag(0)
+    writer.bool(takesBack)
+    writer.endTag(mark)
+  }
+  if (hasHasDeadLetterTopic) {
+    const mark = writer.beginTag(1)
+    writer.bool(hasDeadLetterTopic)
+    writer.endTag(mark)
+  }
+  if (hasIgnoresDelays) {
+    const mark = writer.beginTag(2)
+    writer.bool(ignoresDelays)
+    writer.endTag(mark)
+  }
+  if (hasIgnoresPriorities) {
+    const mark = writer.beginTag(3)
+    writer.bool(ignoresPriorities)
+    writer.endTag(mark)
+  }
+  if (hasOldestDueAgeMs) {
+    const mark = writer.beginTag(4)
+    writer.int64(oldestDueAgeMs)
+    writer.endTag(mark)
+  }
+  if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 5, Infinity)
 }
 
 function createDeliveryLimit(value: MessageInput<DeliveryLimit> = {}): DeliveryLimit {
-  const { count: countField = 0, unknownTags } = value
-  const created: DeliveryLimit = { count: countField }
+  const {
+    count: countField = 0,
+    takesBack = false,
+    hasDeadLetterTopic = false,
+    ignoresDelays = false,
+    ignoresPriorities = false,
+    oldestDueAgeMs = -1,
+    unknownTags,
+  } = value
+  const created: DeliveryLimit = {
+    count: countField,
+    takesBack,
+    hasDeadLetterTopic,
+    ignoresDelays,
+    ignoresPriorities,
+    oldestDueAgeMs,
+  }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
 
 /** Ottla only, in a ShareFetch request: asks for the delivery limit of the group. */
 export interface DeliveryLimitQuery {
+  /** Tag 0. */
+  wantsAge: boolean
   unknownTags?: UnknownTag[]
 }
 
@@ -370,21 +496,39 @@ export const deliveryLimitQuery: MessageCodec<DeliveryLimitQuery> = {
 
 function readDeliveryLimitQuery(reader: Reader, version: number): DeliveryLimitQuery {
   checkVersion('DeliveryLimitQuery', version, 0, 0)
-  const unknownTags = reader.unknownTags()
-  const value: DeliveryLimitQuery = {}
+  let wantsAge: boolean = false
+  let unknownTags: UnknownTag[] | undefined
+  for (let count = reader.tagCount(); count > 0; count--) {
+    const tag = reader.tag()
+    const size = reader.tagSize()
+    if (tag === 0) {
+      wantsAge = reader.bool()
+    } else (unknownTags ??= []).push({ tag, bytes: reader.view(size) })
+  }
+  const value: DeliveryLimitQuery = { wantsAge }
   if (unknownTags !== undefined) value.unknownTags = unknownTags
   return value
 }
 
 function writeDeliveryLimitQuery(writer: Writer, value: MessageInput<DeliveryLimitQuery>, version: number): void {
   checkVersion('DeliveryLimitQuery', version, 0, 0)
-  const { unknownTags } = value
-  writer.unknownTags(unknownTags)
+  const { wantsAge = false, unknownTags } = value
+  let tagCount = unknownTags === undefined ? 0 : unknownTags.length
+  const hasWantsAge = wantsAge
+  if (hasWantsAge) tagCount++
+  if (unknownTags !== undefined) rejectTag(unknownTags, 0, 'DeliveryLimitQuery', version)
+  writer.unsignedVarint(tagCount)
+  if (hasWantsAge) {
+    const mark = writer.beginTag(0)
+    writer.bool(wantsAge)
+    writer.endTag(mark)
+  }
+  if (unknownTags !== undefined) writer.unknownTagsBetween(unknownTags, 1, Infinity)
 }
 
 function createDeliveryLimitQuery(value: MessageInput<DeliveryLimitQuery> = {}): DeliveryLimitQuery {
-  const { unknownTags } = value
-  const created: DeliveryLimitQuery = {}
+  const { wantsAge = false, unknownTags } = value
+  const created: DeliveryLimitQuery = { wantsAge }
   if (unknownTags !== undefined) created.unknownTags = unknownTags.slice()
   return created
 }
