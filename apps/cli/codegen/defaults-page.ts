@@ -4,6 +4,7 @@ import {
   jsonDefaults,
   producerDefaults,
   runDefaults,
+  shareConsumerDefaults,
 } from '@ottla/client/internal/defaults'
 import {
   clientDefaults as connectClients,
@@ -29,6 +30,7 @@ const sections: Record<string, Record<string, DefaultsTables>> = {
     '`connect`': clientDefaults,
     Producers: producerDefaults,
     Consumers: consumerDefaults,
+    'Share consumers': shareConsumerDefaults,
     '`onFailure` of `run`': runDefaults,
   },
   Serdes: { '`json`': jsonDefaults, '`avro`, `protobuf` and `jsonSchema`': serdeDefaults },

@@ -41,6 +41,7 @@ import { SimpleProducers } from './producer/simple-producers.ts'
 import { isRetriableError, retrying } from './retry.ts'
 import type { Router } from './routing.ts'
 import { ShareConsumer, type ShareConsumerOptions, type ShareRecordOf } from './share/share-consumer.ts'
+import { shareConsumerDefaults } from './share/share-settings.ts'
 import type { ShareTopics } from './share/share-subscription.ts'
 import { Telemetry } from './telemetry/telemetry.ts'
 import { loadOpenTelemetry, type OpenTelemetryApi } from './tracing/open-telemetry.ts'
@@ -411,7 +412,7 @@ export class Client implements Router {
     const onClosed = () => void this.#consumers.delete(consumer)
     const consumer: ShareConsumer<ShareRecordOf<RecordOf<Selection, K, V>>> = new ShareConsumer(
       this.cluster,
-      options,
+      applyDefaults(shareConsumerDefaults, this.#defaults, options),
       onClosed,
       { defaults: this.#defaults, send: this.#forward, admin: this.admin },
     )

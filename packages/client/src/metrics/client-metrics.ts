@@ -47,6 +47,8 @@ export interface MeasuredWork {
   readonly kind: 'consumer' | 'queue'
   readonly health: Health
   readonly heldCount: number
+  /** For a queue, how long its oldest job that is not running has been due. */
+  readonly oldestDueAgeMs?: number
 }
 
 interface MeasuredPartition {
@@ -134,6 +136,7 @@ export function listClientMetrics() {
     ]),
     describeMetric('consumer-handler', 'held-records'),
     describeMetric('work', 'status'),
+    describeMetric('queue', 'oldest-due-age-ms'),
     describeMetric('producer-topic', 'record-send-total'),
     describeMetric('consumer', 'poll-idle-ratio-avg'),
     describeMetric('consumer-coordinator', 'assigned-partitions'),
@@ -354,6 +357,8 @@ export class ClientMetrics implements ExchangeObserver {
     for (const [name, { kind }] of new Map(all.map((one) => [one.name, one]))) {
       const { state, reason } = chooseWorst(all.flatMap((one) => (one.name === name ? one.health : [])))
       add('work', 'status', 1, { kind, name, state: reason === 'paused' ? reason : state })
+      const ages = all.flatMap((one) => (one.name === name ? (one.oldestDueAgeMs ?? []) : []))
+      if (ages.length > 0) add('queue', 'oldest-due-age-ms', Math.max(...ages), { name })
     }
   }
 

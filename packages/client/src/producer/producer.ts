@@ -9,6 +9,7 @@ import type { Topic } from '../serde/topic.ts'
 import { Accumulator } from './batching/accumulator.ts'
 import { NO_IDENTITY, ProducerIdentity } from './identity.ts'
 import type { ProducerInterceptor } from './interceptor.ts'
+import { applyJobOptions, type JobOptions, jobOptionNames } from './job-options.ts'
 import type { OpenSend } from './open-send.ts'
 import { PartialSendError } from './partial-send-error.ts'
 import { isPartitioner, type Partitioner } from './partitioner.ts'
@@ -74,7 +75,7 @@ export interface Transaction {
 
 type Bytes = Uint8Array | string
 
-const sendOptionNames = ['signal', 'compression', 'isSkippable']
+const sendOptionNames = ['signal', 'compression', 'isSkippable', ...jobOptionNames]
 
 /** The number of partitions of idle topics above which the producer discards their sequence numbers. */
 const RETIRED_PARTITIONS_MAX = 1_000
@@ -170,32 +171,40 @@ export class Producer {
    * await producer.close()
    * ```
    */
-  send<K, V>(topic: Topic<K, V>, record: RecordToSend<K, V>, options?: SendOptions): Promise<ProducedRecord>
+  send<K, V>(
+    topic: Topic<K, V>,
+    record: RecordToSend<K, V>,
+    options?: SendOptions & JobOptions,
+  ): Promise<ProducedRecord>
   send<K, V>(
     topic: Topic<K, V>,
     records: readonly RecordToSend<K, V>[],
-    options?: SendOptions,
+    options?: SendOptions & JobOptions,
   ): Promise<ProducedRecord[]>
   send<K, V, Input = V>(
     topic: Topic<K, V, string, Input>,
     record: RecordToSend<K, NoInfer<Input>>,
-    options?: SendOptions,
+    options?: SendOptions & JobOptions,
   ): Promise<ProducedRecord>
   send<K, V, Input = V>(
     topic: Topic<K, V, string, Input>,
     records: readonly RecordToSend<K, NoInfer<Input>>[],
-    options?: SendOptions,
+    options?: SendOptions & JobOptions,
   ): Promise<ProducedRecord[]>
-  send(topic: string, record: RecordToSend<Bytes, Bytes>, options?: SendOptions): Promise<ProducedRecord>
-  send(topic: string, records: readonly RecordToSend<Bytes, Bytes>[], options?: SendOptions): Promise<ProducedRecord[]>
+  send(topic: string, record: RecordToSend<Bytes, Bytes>, options?: SendOptions & JobOptions): Promise<ProducedRecord>
+  send(
+    topic: string,
+    records: readonly RecordToSend<Bytes, Bytes>[],
+    options?: SendOptions & JobOptions,
+  ): Promise<ProducedRecord[]>
   // The compiler reports only the last overload if none matches, so this one covers them all and names the wrong field.
   send<K = Bytes, V = Bytes>(
     topic: Topic<K, V> | string,
     records: RecordToSend<NoInfer<K>, NoInfer<V>> | readonly RecordToSend<NoInfer<K>, NoInfer<V>>[],
-    options?: SendOptions,
+    options?: SendOptions & JobOptions,
   ): Promise<ProducedRecord | ProducedRecord[]>
   // biome-ignore lint/suspicious/noExplicitAny: callers only see the overloads above
-  send(topic: string | Topic<any, any>, records: any, options?: SendOptions): Promise<any> {
+  send(topic: string | Topic<any, any>, records: any, options?: SendOptions & JobOptions): Promise<any> {
     const isMany = Array.isArray(records)
     const list = (isMany ? records : [records]) as readonly RecordToSend<unknown, unknown>[]
     try {
@@ -208,9 +217,9 @@ export class Producer {
 
   #send(
     topic: string | Topic<unknown, unknown>,
-    list: readonly RecordToSend<unknown, unknown>[],
+    given: readonly RecordToSend<unknown, unknown>[],
     isMany: boolean,
-    options: SendOptions | undefined,
+    options: (SendOptions & JobOptions) | undefined,
   ): Promise<ProducedRecord | ProducedRecord[]> {
     try {
       if (options !== undefined) warnOfUnknownOptions(this.#cluster.logger, 'send', options, sendOptionNames)
@@ -218,7 +227,8 @@ export class Producer {
       if (typeof target?.name !== 'string') {
         throw new ClientError('invalid-argument', "send takes a topic or its name first: send('orders', { value })")
       }
-      warnOfMisspeltFields(this.#cluster.logger, list, this.#checkedFields)
+      warnOfMisspeltFields(this.#cluster.logger, given, this.#checkedFields)
+      const list = options ? applyJobOptions(given, options, this.#cluster.clock.now()) : given
       const sendOptions = { isMany, signal: options?.signal, compression: options?.compression }
       if (this.#interceptors.length > 0) return this.#sendIntercepted(target, list, sendOptions)
       return this.#write(target, list, sendOptions)

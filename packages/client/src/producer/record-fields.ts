@@ -1,5 +1,6 @@
 import type { Logger } from '@ottla/platform'
 import { describeMisspeltOptions } from '../config/unknown-options.ts'
+import { jobOptionNames } from './job-options.ts'
 import type { RecordToSend } from './queued-send.ts'
 
 const fieldNames = ['key', 'value', 'headers', 'timestampMs', 'partition']
@@ -20,11 +21,9 @@ export function warnOfMisspeltFields(
       if (name === 'value' || name === 'key' || checked.has(name) || checked.size >= CHECKED_NAMES_MAX) continue
       checked.add(name)
       const { key, value, headers, timestampMs, partition } = record
-      const problem = describeMisspeltOptions(
-        'a record',
-        { key, value, headers, timestampMs, partition, [name]: true },
-        fieldNames,
-      )
+      const problem = jobOptionNames.includes(name)
+        ? `${name} is not a field of a record; give it as in send(topic, record, { ${name} })`
+        : describeMisspeltOptions('a record', { key, value, headers, timestampMs, partition, [name]: true }, fieldNames)
       if (problem !== undefined) logger?.warn({ problem }, 'ignoring an unknown option')
     }
   }

@@ -15,7 +15,12 @@ export interface AcknowledgedRange {
    * acknowledgement.
    */
   readonly failure?: string
+  /** Set on a release of records that have not failed. Their delivery count stays as it was before this delivery. */
+  readonly isUncounted?: true
 }
+
+/** What only Ottla's broker accepts with an acknowledgement. */
+export type Details = Pick<AcknowledgedRange, 'failure' | 'isUncounted'>
 
 /** The broker's result for one partition's acknowledgements. */
 export interface AcknowledgementOutcome extends TopicPartition {
@@ -26,18 +31,18 @@ export interface AcknowledgementOutcome extends TopicPartition {
 
 /** Collects acknowledged offsets as ranges, so that consecutive accepted records need only one entry. */
 export class RangeList {
-  #ranges: { firstOffset: number; lastOffset: number; type: AcknowledgeType; failure?: string }[] = []
+  #ranges: (AcknowledgedRange & { lastOffset: number })[] = []
 
   get isEmpty(): boolean {
     return this.#ranges.length === 0
   }
 
-  add(firstOffset: number, lastOffset: number, type: AcknowledgeType, failure?: string): void {
+  add(firstOffset: number, lastOffset: number, type: AcknowledgeType, details?: Details): void {
     const last = this.#ranges[this.#ranges.length - 1]
-    if (last?.type === type && last.lastOffset + 1 === firstOffset && last.failure === failure)
-      last.lastOffset = lastOffset
-    else if (failure === undefined) this.#ranges.push({ firstOffset, lastOffset, type })
-    else this.#ranges.push({ firstOffset, lastOffset, type, failure })
+    const isAlike =
+      last?.type === type && last.failure === details?.failure && last.isUncounted === details?.isUncounted
+    if (isAlike && last.lastOffset + 1 === firstOffset) last.lastOffset = lastOffset
+    else this.#ranges.push({ ...details, firstOffset, lastOffset, type })
   }
 
   /** Returns the ranges and empties the list. */
@@ -51,8 +56,8 @@ export class RangeList {
 /** Sorts ranges in ascending order, as brokers require, and merges adjacent ones. */
 export function sortedRanges(ranges: readonly AcknowledgedRange[]): AcknowledgedRange[] {
   const list = new RangeList()
-  for (const { firstOffset, lastOffset, type, failure } of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
-    list.add(firstOffset, lastOffset, type, failure)
+  for (const range of ranges.toSorted((a, b) => a.firstOffset - b.firstOffset)) {
+    list.add(range.firstOffset, range.lastOffset, range.type, range)
   }
   return list.take()
 }

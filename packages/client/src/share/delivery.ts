@@ -1,11 +1,15 @@
 import type { Clock, Timer } from '@ottla/platform'
 import { KafkaError, type Uuid } from '@ottla/protocol'
+import type { DeliveryLimit } from '@ottla/protocol/records'
 import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 import type { ConsumedRecord, RecordBytes } from '../consumer/records/consumed-record.ts'
 import { describeFailure } from '../describe-failure.ts'
-import { type AcknowledgedRange, type AcknowledgeType, RangeList } from './acknowledgements.ts'
+import { type AcknowledgedRange, type AcknowledgeType, type Details, RangeList } from './acknowledgements.ts'
 import type { RetryPolicy } from './retry-policy.ts'
 import { type Failure, ShareRecord, type Verdict, type Verdicts } from './share-record.ts'
+
+/** What Ottla's broker reports about a group with each fetch. Only that broker accepts the `Details` of an acknowledgement. */
+export type GroupRules = DeliveryLimit
 
 export interface SharePartition extends TopicPartition {
   readonly topicId: Uuid
@@ -42,10 +46,13 @@ export class Delivery implements Verdicts {
   isDecoding = true
   /** The offsets that wait for a deserializer to become available. Their locks are renewed meanwhile. */
   stalled: readonly AcknowledgedRange[] | undefined
-  /**
-   * The group's delivery limit. Only Ottla's broker reports it, and only that broker accepts errors for dead letters.
-   */
-  deliveryLimit: number | undefined
+  /** The offset whose deserializer has been called, until the record is added or acknowledged. */
+  decodingOffset: number | undefined
+  /** Lists the offsets that have not been decoded. It is set while `isDecoding` is true. */
+  listUndecoded: (() => readonly AcknowledgedRange[]) | undefined
+  /** When decoding ended, from which on the records wait for the application. */
+  readyMs = 0
+  rules: GroupRules | undefined
   /** A decoding failure. It is thrown after the application has received the readable records. */
   failure: { readonly error: unknown } | undefined
   readonly #owner: DeliveryOwner
@@ -105,8 +112,23 @@ export class Delivery implements Verdicts {
    * never sees.
    */
   acknowledge(firstOffset: number, lastOffset: number, type: AcknowledgeType, failure?: string): void {
+    this.#queue(
+      firstOffset,
+      lastOffset,
+      type,
+      this.rules === undefined || failure === undefined ? undefined : { failure },
+    )
+  }
+
+  /** Releases offsets that have not failed. Ottla's broker does not count that delivery. */
+  handBackOffsets(firstOffset: number, lastOffset: number): void {
+    if (this.lossAt(this.#owner.clock.monotonicMs()) !== undefined) return
+    this.#queue(firstOffset, lastOffset, 'release', this.rules?.takesBack ? { isUncounted: true } : undefined)
+  }
+
+  #queue(firstOffset: number, lastOffset: number, type: AcknowledgeType, details: Details | undefined): void {
     const isFirst = this.#pending.isEmpty
-    this.#pending.add(firstOffset, lastOffset, type, this.deliveryLimit === undefined ? undefined : failure)
+    this.#pending.add(firstOffset, lastOffset, type, details)
     if (isFirst) this.#owner.onPending(this)
   }
 
@@ -115,11 +137,31 @@ export class Delivery implements Verdicts {
     return true
   }
 
-  /** Releases the records that the application has not received. */
-  releaseRest(): void {
+  /** Releases the unsettled records from `start` up to `end`, which have not failed. */
+  handBack(start: number, end: number): void {
+    for (let index = start; index < end; index += 1) {
+      if (this.#verdicts[index] !== undefined) continue
+      this.#verdicts[index] = 'release'
+      this.#openCount -= 1
+      const { offset } = this.records[index]!
+      this.handBackOffsets(offset, offset)
+    }
+  }
+
+  /** Hands back the records that the application has not received, and ends their decoding. */
+  handBackRest(): void {
     const start = this.handedCount
     this.handedCount = this.records.length
-    this.settleRange(start, this.handedCount, 'release')
+    this.handBack(start, this.handedCount)
+    for (const { firstOffset, lastOffset } of this.listUndecoded?.() ?? [])
+      this.handBackOffsets(firstOffset, lastOffset)
+    this.endDecoding()
+  }
+
+  endDecoding(): void {
+    this.isDecoding = false
+    this.stalled = undefined
+    this.listUndecoded = undefined
   }
 
   settle(index: number, verdict: Verdict, failure?: Failure): Verdict {
@@ -136,7 +178,7 @@ export class Delivery implements Verdicts {
       this.#verdicts[index] = verdict
       this.#openCount -= 1
       const { offset, deliveryCount } = this.records[index]!
-      if (failure === undefined || verdict !== 'release' || this.#isLastAttempt(deliveryCount)) {
+      if (failure === undefined || verdict !== 'release' || this.isLastAttempt(deliveryCount)) {
         this.acknowledge(offset, offset, verdict, message)
         continue
       }
@@ -150,8 +192,8 @@ export class Delivery implements Verdicts {
     }
   }
 
-  #isLastAttempt(deliveryCount: number): boolean {
-    return this.deliveryLimit !== undefined && deliveryCount >= this.deliveryLimit
+  isLastAttempt(deliveryCount: number): boolean {
+    return this.rules !== undefined && deliveryCount >= this.rules.count
   }
 
   #releaseAfter(delayMs: number, offsets: readonly number[]): void {

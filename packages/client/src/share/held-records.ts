@@ -24,8 +24,10 @@ export interface HeldRecordsOptions {
   readonly onProgress: () => void
   /** Whether the application has left its loop and may never request the remaining records. */
   readonly isParked: () => boolean
-  /** Whether `run` waits for an outage to end, however long that takes. A lost lock would cost its record an attempt. */
+  /** Whether `run` waits for an outage or within its `timeoutMs`, however long. A lost lock would cost an attempt. */
   readonly isWaiting: () => boolean
+  /** Called when locks of records that the application still has were lost. */
+  readonly onLost: () => void
 }
 
 /**
@@ -132,9 +134,13 @@ export class HeldRecords implements DeliveryOwner {
 
   #forgetFinished(): void {
     const nowMs = this.#options.clock.monotonicMs()
+    let hasLost = false
     for (const delivery of this.#held) {
-      if (!delivery.isOpen || delivery.lossAt(nowMs) !== undefined) this.#held.delete(delivery)
+      if (delivery.isOpen && delivery.lossAt(nowMs) === undefined) continue
+      this.#held.delete(delivery)
+      hasLost ||= delivery.isInUse
     }
+    if (hasLost) this.#options.onLost()
     if (this.#held.size > 0) return
     this.#lockCheck?.cancel()
     this.#lockCheck = undefined

@@ -16,6 +16,7 @@ import { DeadLetterLimitError } from '../user-code/failure-policy.ts'
 import type { HandlerWatch } from '../user-code/handler-watch.ts'
 import type { AcknowledgedRange, AcknowledgeType } from './acknowledgements.ts'
 import type { Delivery } from './delivery.ts'
+import { RejectedRecordError } from './undecodable-jobs.ts'
 
 export interface AcquiredRange {
   readonly firstOffset: number
@@ -49,6 +50,8 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
   const offset = walk.nextOffset
   const chunk = new FetchedChunk(acquired.bytes, { topic, partition, offset, aborted: undefined, isCrcChecked, codecs })
   let skipped: AcknowledgeType = 'gap'
+  // `handBackRest` can end the decoding during any wait. The remaining offsets must then not be acknowledged again.
+  delivery.listUndecoded = () => walk.renewalFrom(delivery.decodingOffset ?? walk.nextOffset)
   try {
     while (!walk.isDone) {
       const { batchCount } = chunk
@@ -56,7 +59,9 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
       try {
         const opening = chunk.open()
         batch = isPromise(opening) ? await opening : opening
+        if (!delivery.isDecoding) return
       } catch (error) {
+        if (!delivery.isDecoding) return
         // Read on if possible. Intact batches that were released with a damaged one would use up their delivery attempts.
         if (chunk.batchCount === batchCount) throw error
         delivery.failure ??= { error }
@@ -70,12 +75,14 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
       for (const cursor = batch.read(); !walk.isDone && cursor.moveNext(); ) {
         const deliveryCount = walk.moveTo(cursor.offset)
         if (deliveryCount === undefined) continue
+        delivery.decodingOffset = cursor.offset
         for (let failureCount = 1; ; failureCount += 1) {
           const countBefore = delivery.records.length
           const adding = addRecord(delivery, cursor, deliveryCount, decoder, origin)
           const outage = isPromise(adding) ? await adding : adding
           if (delivery.records.length > countBefore) watch.undecodableCount = 0
           if (failureCount > 1) watch.obstacles.delete(delivery)
+          if (!delivery.isDecoding) return
           if (outage === undefined) break
           delivery.stalled = walk.renewalFrom(cursor.offset)
           if (await outlastsLock(delivery, outage, failureCount, options)) return
@@ -88,13 +95,13 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
     delivery.failure ??= { error }
   }
   walk.skipTo(Number.POSITIVE_INFINITY, 'release')
-  delivery.isDecoding = false
+  delivery.endDecoding()
 }
 
 /**
  * Backs off before the next attempt to decode. Releasing the records instead would use up their delivery attempts
- * during a schema registry outage. Returns true if the lock was lost meanwhile, in which case the broker redelivers
- * them.
+ * during a schema registry outage. Returns true if the records were lost or handed back meanwhile, in which case the
+ * broker redelivers them.
  */
 async function outlastsLock(delivery: Delivery, error: Error, failureCount: number, { cluster, watch }: ReadOptions) {
   const { clock, random, logger } = cluster
@@ -106,8 +113,8 @@ async function outlastsLock(delivery: Delivery, error: Error, failureCount: numb
   const delayMs = backoffAfter(failureCount, { ...OUTAGE_BACKOFF, random })
   await new Promise<void>((resolve) => clock.setTimer(delayMs, resolve))
   const isLost = delivery.lossAt(clock.monotonicMs()) !== undefined
-  if (!isLost) return false
-  delivery.isDecoding = false
+  if (!isLost && delivery.isDecoding) return false
+  delivery.endDecoding()
   watch.obstacles.delete(delivery)
   return true
 }
@@ -146,14 +153,22 @@ function keep(
   deliveryCount: number,
   bytes: RecordBytes,
 ): undefined {
+  if (!delivery.isDecoding) return
   delivery.stalled = undefined
+  delivery.decodingOffset = undefined
   if (record === undefined) delivery.acknowledge(offset, offset, 'reject', 'The record cannot be deserialized.')
   else delivery.add(record, deliveryCount, bytes)
 }
 
 function giveBack(delivery: Delivery, offset: number, error: unknown): Error | undefined {
   if (error instanceof DeserializerUnavailableError) return error
+  if (!delivery.isDecoding) return undefined
   delivery.stalled = undefined
+  delivery.decodingOffset = undefined
+  if (error instanceof RejectedRecordError) {
+    delivery.acknowledge(offset, offset, 'reject', describeFailure(error.cause))
+    return undefined
+  }
   delivery.acknowledge(offset, offset, 'release', describeFailure(error))
   delivery.failure ??= { error }
   return undefined

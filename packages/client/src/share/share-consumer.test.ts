@@ -115,7 +115,7 @@ describe('acknowledgements', () => {
         break
       }
       await consumer.close()
-      expect(told.slice(3)).toEqual(['release 4-4'])
+      expect(told.slice(3)).toEqual(['release 4-5'])
       expect(asked('ShareAcknowledge', 'shareSessionEpoch')).toEqual([1, -1])
       expect(asked('ShareGroupHeartbeat', 'memberEpoch')).toEqual([0, -1])
     }))
@@ -268,7 +268,7 @@ describe('locks', () => {
       offer(2, 'c')
       expect(await values(consumer)).toEqual(['c'])
       expect(asked('ShareGroupHeartbeat', 'memberEpoch')).toEqual([0, -1, 0])
-      expect(told).toEqual([])
+      expect(told).toEqual(['release 1-1'])
     }))
 })
 

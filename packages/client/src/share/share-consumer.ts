@@ -36,6 +36,7 @@ import { type Handed, ShareRun } from './share-run.ts'
 import { parseRunOptions, type ShareRunOptions } from './share-run-options.ts'
 import { type ShareConfig, type ShareSettings, shareConfigOf } from './share-settings.ts'
 import { type Decoding, ShareSubscription, type ShareTopics } from './share-subscription.ts'
+import { createUndecodableRejecter } from './undecodable-jobs.ts'
 
 /**
  * The options of `client.shareConsumer`: Kafka's share consumer settings, in camelCase or under their dotted names, and
@@ -155,6 +156,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       onProgress: () => this.#noteProgress(),
       isParked: () => this.#reader === undefined && !this.#isPolled,
       isWaiting: () => this.#isWaiting,
+      onLost: () => this.#run?.interrupt(),
     })
     const link = coordinatorLink(cluster, groupId, memberId)
     this.#member = new ShareMember({ ...shared, link, onAssigned: (assigned) => this.#fetcher.assign(assigned) })
@@ -219,11 +221,20 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       deadLetterTopic === undefined ? undefined : new DeadLetters(deadLetterTopic, policy, { watch, send, logger })
     const take: Take<AnyItem> = options.eachRecord === undefined ? this.#takeBatch : this.#takeRecord
     this.#subscription.undecodableOfRun = deadLetters && createUndecodableSender(deadLetters)
-    if (policy.waitsForOutages && deadLetters === undefined && admin && logger)
-      void warnOfDroppedJobs(admin, groupId, logger)
+    if (policy.needsEvidence && options.onFailure !== undefined) {
+      const hasTopic = () => this.#fetcher.hasDeadLetterTopic
+      this.#subscription.undecodableOfRun ??= createUndecodableRejecter(
+        watch,
+        policy.consecutiveDeadLettersMax,
+        hasTopic,
+      )
+    }
+    if (policy.waitsForOutages && admin && logger)
+      void warnOfDroppedJobs(admin, groupId, deadLetters !== undefined, logger)
     this.#run = new ShareRun(
       {
         groupId,
+        prefetches: this.#config.sharePrefetch,
         watch,
         logger,
         closeWait: this.#closeWait,
@@ -239,6 +250,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       policy,
       deadLetters,
     )
+    this.#fetcher.beginRun(this.#run)
     try {
       await this.#run.run()
     } catch (error) {
@@ -246,6 +258,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       throw error
     } finally {
       this.#run = undefined
+      this.#fetcher.endRun()
       this.#subscription.undecodableOfRun = undefined
       this.#endReading(reader)
     }
@@ -257,11 +270,16 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     if (this.#waiter.isEnding) return createHealth('closed', 'the consumer was closed or its signal has aborted')
     if (this.#failure !== undefined)
       return createHealth('failed', `reading has ended with ${describeFailure(this.#failure.error)}`)
-    const found = this.#watch.listObstacles(this.#run?.runner.findBusySinceMs())
+    const found = this.#watch.listObstacles(this.#run?.findStuckSinceMs())
     const { partitions, lastingFailure } = this.#fetcher
     if (lastingFailure !== undefined)
       found.push(createHealth('broker', `no broker serves a partition: ${describeFailure(lastingFailure)}`))
-    if (!this.#member.isJoined) found.push(createHealth('starting', 'the consumer is not reading'))
+    const missing = this.#subscription.names.find((topic) => this.#cluster.metadata.errors.has(topic))
+    if (!this.#member.isJoined && this.#run?.runner.isCalling === true)
+      found.push(createHealth('hung-handler', 'no call has ended within max.poll.interval.ms'))
+    else if (!this.#member.isJoined) found.push(createHealth('starting', 'the consumer is not reading'))
+    else if (partitions.length === 0 && missing !== undefined)
+      found.push(createHealth('topic', `the topic ${missing} is missing or cannot be described`))
     else if (partitions.length === 0)
       found.push(createHealth('group', `waiting for the group ${groupId} to assign a partition`))
     return this.#watch.withDeadLetters(chooseWorst(found))
@@ -273,7 +291,11 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   }
 
   get #isWaiting(): boolean {
-    return this.#run?.runner.isStalled === true || (this.#run?.runner.listObstacles().length ?? 0) > 0
+    const run = this.#run
+    if (run === undefined) return false
+    // In explicit mode, the application may have forgotten a record whose call has ended.
+    if (run.isTimed && this.#config.shareAcknowledgementMode === 'implicit') return true
+    return run.runner.isStalled || run.runner.listObstacles().length > 0
   }
 
   /** Replaces the subscription with these topics. Records that are already acquired are still delivered. */
@@ -318,9 +340,9 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     })
     this.#waiter.end()
     let leaving: Promise<void> | undefined
+    this.#fetcher.handOver()
     if (this.#reader !== undefined) {
       // Locks belong to the share sessions, so the other members can take the partitions while the last handlers run.
-      this.#fetcher.handOver()
       leaving = this.#member.leave(Promise.resolve())
       await this.#closeWait.wait(readerGone, timeoutMs)
     }
@@ -375,7 +397,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
           const sinceMs = this.#cluster.tracing?.isOn === true ? this.#cluster.clock.now() : 0
           const next = this.#next(take, undefined, isStopped)
           const handed = isPromise(next) ? await next : next
-          if (isStopped()) handed?.delivery.settleRange(handed.start, handed.end, 'release')
+          if (isStopped()) handed?.delivery.handBack(handed.start, handed.end)
           else if (handed !== undefined) return { done: false, value: this.#deliver(handed, sinceMs) }
         } catch (error) {
           this.#endReading(reader)
@@ -515,7 +537,11 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     return this.#cluster.metrics.addConsumer({
       labels: { group_id: this.#config.groupId, group_member_id: this.memberId },
       lagMax: undefined,
-      readWork: () => this.#watch.readWork('queue', () => this.health()),
+      readWork: () => {
+        const work = this.#watch.readWork('queue', () => this.health())
+        const ages = [fetcher.oldestDueAgeMs, this.#run?.findOldestDueAgeMs()].flatMap((ageMs) => ageMs ?? [])
+        return work && ages.length > 0 ? { ...work, oldestDueAgeMs: Math.max(...ages) } : work
+      },
       get assignedCount() {
         return fetcher.partitions.length
       },

@@ -6,13 +6,23 @@ import { isRetriableError } from '../errors.ts'
 import type { HandlerWatch } from '../user-code/handler-watch.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
 import type { Delivery, SharePartition } from './delivery.ts'
+import { IgnoredOptions } from './ignored-options.ts'
 import { type Acquired, readAcquired } from './read-acquired.ts'
 import type { RetryPolicy } from './retry-policy.ts'
-import { ShareSession } from './share-session.ts'
+import { AGE_INTERVAL_MS, type Demand, ShareSession } from './share-session.ts'
 import type { ShareConfig } from './share-settings.ts'
 
 /** A broker whose response is this late no longer keeps the consumer from fetching from the others. */
 const TURN_MARGIN_MS = 1_000
+/** How long a record may wait for a slot of `run` before it is handed back, with and without prefetching. */
+const PREFETCHED_WAIT_MS = 1_000
+const SURPLUS_WAIT_MS = 50
+
+/** What the fetcher needs to know of an active `run`. */
+export interface FetchingRun {
+  /** Returns how many more records it can start now, or `undefined` if it takes them ahead. */
+  countFree(): number | undefined
+}
 
 /** An assignment as the coordinator sends it. */
 export type AssignedTopics = readonly { readonly topicId: Uuid; readonly partitions: readonly number[] }[]
@@ -30,6 +40,7 @@ export interface ShareFetcherOptions {
   readonly onProgress: () => void
   readonly isParked: () => boolean
   readonly isWaiting: () => boolean
+  readonly onLost: () => void
   readonly onFailed: (error: unknown) => void
 }
 
@@ -44,10 +55,14 @@ export class ShareFetcher {
   readonly #options: ShareFetcherOptions
   readonly #sessions = new Map<number, ShareSession>()
   readonly #ready: Delivery[] = []
+  readonly #decoding = new Set<Delivery>()
+  readonly #ignoredOptions: IgnoredOptions
   readonly #stopListening: () => void
   #assigned: AssignedTopics = []
   #isWanted = false
-  #decodingCount = 0
+  #run: FetchingRun | undefined
+  #ageTimer: Timer | undefined
+  #surplusTimer: Timer | undefined
   #isTurnTaken = false
   #isHandingOver = false
   #turnsWithoutRecords = 0
@@ -56,6 +71,7 @@ export class ShareFetcher {
 
   constructor(options: ShareFetcherOptions) {
     this.#options = options
+    this.#ignoredOptions = new IgnoredOptions(options.cluster, options.config.groupId)
     this.#stopListening = options.cluster.onMetadata(() => this.#route())
   }
 
@@ -77,6 +93,27 @@ export class ShareFetcher {
     return undefined
   }
 
+  beginRun(run: FetchingRun): void {
+    this.#run = run
+    this.#askForAgesLater()
+  }
+
+  endRun(): void {
+    this.#run = undefined
+    this.#ageTimer?.cancel()
+    this.#handBackSurplus(Number.POSITIVE_INFINITY)
+  }
+
+  get hasDeadLetterTopic(): boolean {
+    return [...this.#decoding].some(({ rules }) => rules?.hasDeadLetterTopic === true)
+  }
+
+  /** How long the oldest record that no member has acquired has been due, if a broker has reported that. */
+  get oldestDueAgeMs(): number | undefined {
+    const ages = [...this.#sessions.values()].flatMap(({ oldestDueAgeMs }) => oldestDueAgeMs ?? [])
+    return ages.length === 0 ? undefined : Math.max(...ages)
+  }
+
   /** Sets whether the application is waiting for records. */
   want(isWanted: boolean): void {
     this.#isWanted = isWanted
@@ -96,12 +133,14 @@ export class ShareFetcher {
   /** Stops fetching for good, and releases the records that the application has not received. It can still acknowledge the others. */
   handOver(): void {
     this.#isHandingOver = true
+    this.#handBackAll()
     this.assign([])
-    for (const delivery of this.#ready) delivery.releaseRest()
   }
 
   /** Drops the assignment and closes the sessions. A later assignment opens new ones. */
   async end(): Promise<void> {
+    // Closing a session releases its records too, but counts their delivery.
+    this.#handBackAll()
     this.assign([])
     await Promise.all([...this.#sessions.values()].map((session) => session.end()))
   }
@@ -110,12 +149,46 @@ export class ShareFetcher {
     this.#stopListening()
     this.assign([])
     this.#ready.length = 0
-    this.#lookup?.cancel()
+    for (const timer of [this.#lookup, this.#ageTimer, this.#surplusTimer]) timer?.cancel()
     this.#options.cluster.closeConnections(this.#purpose)
   }
 
   get #purpose() {
     return `fetch:${this.#options.memberId}` as const
+  }
+
+  #handBackAll(): void {
+    for (const delivery of [...this.#ready, ...this.#decoding]) delivery.handBackRest()
+  }
+
+  /** Lets other members have the records that have waited too long, unless the broker would count that as a delivery. */
+  #handBackSurplus(readyBeforeMs: number): void {
+    for (const delivery of this.#ready) {
+      if (delivery.rules?.takesBack && delivery.readyMs <= readyBeforeMs) delivery.handBackRest()
+    }
+  }
+
+  #watchSurplus(): void {
+    if (this.#run === undefined || this.#surplusTimer !== undefined) return
+    const oldest = this.#ready.find(
+      ({ rules, handedCount, records }) => rules?.takesBack && handedCount < records.length,
+    )
+    if (oldest === undefined) return
+    const { clock } = this.#options.cluster
+    const { readyMs } = oldest
+    const waitMs = this.#run.countFree() === undefined ? PREFETCHED_WAIT_MS : SURPLUS_WAIT_MS
+    this.#surplusTimer = clock.setTimer(Math.max(0, readyMs + waitMs - clock.monotonicMs()), () => {
+      this.#surplusTimer = undefined
+      if (this.#run !== undefined) this.#handBackSurplus(readyMs)
+      this.#watchSurplus()
+    })
+  }
+
+  #askForAgesLater(): void {
+    this.#ageTimer = this.#options.cluster.clock.setTimer(AGE_INTERVAL_MS / 5, () => {
+      this.#askForAgesLater()
+      if (this.#options.cluster.metrics.isMeasuring) for (const session of this.#sessions.values()) session.pump()
+    })
   }
 
   /** Assigns each session the partitions that its broker leads. */
@@ -162,7 +235,8 @@ export class ShareFetcher {
       new ShareSession(nodeId, {
         ...this.#options,
         purpose: this.#purpose,
-        isWanted: () => this.#isWanted && this.#decodingCount === 0 && !this.#isTurnTaken,
+        isWanted: () => this.#isWanted && this.#decoding.size === 0 && !this.#isTurnTaken,
+        wantsAge: () => this.#run !== undefined && this.#options.cluster.metrics.isMeasuring,
         runFetch: (fetch) => this.#runFetch(nodeId, fetch),
         onAcquired: (delivery, acquired) => void this.#decode(delivery, acquired),
         onStale: () => this.#lookUp(),
@@ -171,15 +245,20 @@ export class ShareFetcher {
     return session
   }
 
-  /** With `record_limit` the brokers take turns, because each of them would lock `max.poll.records` records. */
-  async #runFetch(nodeId: number, fetch: (waitMs: number) => Promise<void>): Promise<void> {
+  /** If the number of records is limited, the brokers take turns, because each of them would lock that many. */
+  async #runFetch(nodeId: number, fetch: (demand: Demand) => Promise<void>): Promise<void> {
     const { cluster, config } = this.#options
     const { size } = this.#sessions
-    if (config.shareAcquireMode !== 'record_limit' || size === 1) return fetch(config.fetchMaxWaitMs)
+    const freeCount = this.#run?.countFree()
+    const isLimited = config.shareAcquireMode === 'record_limit' || freeCount !== undefined
+    // Once all brokers are empty, a run waits on all of them at once, and hands back what it cannot start.
+    const waitsOnAll =
+      freeCount !== undefined && this.#turnsWithoutRecords >= size && this.#sessionWith(nodeId).rules?.takesBack
+    if (!isLimited || size === 1 || waitsOnAll) return fetch({ waitMs: config.fetchMaxWaitMs, freeCount })
     // An idle broker must not delay the records of the others, so none waits until all have been found empty.
     const waitMs = this.#turnsWithoutRecords++ < size ? 0 : Math.ceil(config.fetchMaxWaitMs / size)
     this.#isTurnTaken = true
-    const fetching = fetch(waitMs)
+    const fetching = fetch({ waitMs, freeCount })
     await endsWithin(cluster.clock, waitMs + TURN_MARGIN_MS, fetching)
     this.#isTurnTaken = false
     // The sessions get their turns in the order of the map.
@@ -195,7 +274,12 @@ export class ShareFetcher {
     const decoder = decoderOf(delivery.partition.topic)
     this.fetchedBytes += acquired.bytes.length
     this.#turnsWithoutRecords = 0
-    this.#decodingCount += 1
+    if (this.#isHandingOver) {
+      for (const { firstOffset, lastOffset } of acquired.ranges) delivery.handBackOffsets(firstOffset, lastOffset)
+      delivery.endDecoding()
+      return
+    }
+    this.#decoding.add(delivery)
     await readAcquired(delivery, acquired, {
       decoder,
       isCrcChecked: config.checkCrcs,
@@ -203,10 +287,12 @@ export class ShareFetcher {
       cluster,
       watch,
     })
-    this.#decodingCount -= 1
+    this.#decoding.delete(delivery)
     this.#isWanted = false
-    if (this.#isHandingOver) delivery.releaseRest()
+    this.#ignoredOptions.check(delivery)
+    delivery.readyMs = cluster.clock.monotonicMs()
     this.#ready.push(delivery)
+    this.#watchSurplus()
     onData()
   }
 }

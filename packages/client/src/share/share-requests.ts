@@ -35,11 +35,13 @@ export class RequestedPartitions extends Map<string, RequestedPartition> {
   get topics() {
     return byTopicId(this.values(), ({ partition, ranges }) => ({
       partitionIndex: partition.partition,
-      acknowledgementBatches: sortedRanges(ranges).map(({ firstOffset, lastOffset, type, failure }) => ({
+      acknowledgementBatches: sortedRanges(ranges).map(({ firstOffset, lastOffset, type, failure, isUncounted }) => ({
         firstOffset,
         lastOffset,
         acknowledgeTypes: [acknowledgeTypes[type]],
-        ...(failure !== undefined && { unknownTags: asExtension(deliveryFailure, { message: failure }) }),
+        ...((failure !== undefined || isUncounted) && {
+          unknownTags: asExtension(deliveryFailure, { message: failure ?? '', isUncounted: isUncounted === true }),
+        }),
       })),
     }))
   }

@@ -19,15 +19,15 @@ export interface ShareRunOptions<R, B> {
   readonly timeoutMs?: number | undefined
   /**
    * What happens to the unacknowledged records of a handler that fails; `run` then continues. An object has the options
-   * of a consumer's `run`, and without a `deadLetterTopic` it rejects a bad record. `release` waits for the consumer's `retry`
-   * backoff. Without this option, the records are released in the same way, but `run` rejects with the error.
+   * of a consumer's `run`, and without a `deadLetterTopic` it rejects a bad record. `retry` releases them after the
+   * consumer's backoff, like `record.retry`; `release` is its older name. Without this option, the records are released in the same way, but `run` rejects with the error.
    */
   readonly onFailure?: ShareFailurePolicy | Omit<FailurePolicy, 'retryTopics'> | undefined
 }
 
-export type FailureVerdict = 'release' | 'reject'
+export type FailureVerdict = 'retry' | 'release' | 'reject'
 
-/** Whether to release or reject the records of a failed handler, or a function that decides. */
+/** Whether to retry or reject the records of a failed handler, or a function that decides. */
 export type ShareFailurePolicy =
   FailureVerdict | ((error: unknown, first: FailedDelivery) => FailureVerdict | Promise<FailureVerdict>)
 
@@ -65,7 +65,7 @@ export function parseRunOptions<R, B>(
 }
 
 export function checkVerdict(verdict: unknown, cause?: unknown): asserts verdict is FailureVerdict {
-  if (verdict === 'release' || verdict === 'reject') return
-  const text = `onFailure returned ${JSON.stringify(verdict)}: expected 'release' or 'reject'`
+  if (verdict === 'retry' || verdict === 'release' || verdict === 'reject') return
+  const text = `onFailure returned ${JSON.stringify(verdict)}: expected 'retry' or 'reject'`
   throw new ClientError('invalid-argument', text, { cause })
 }

@@ -1,4 +1,5 @@
 import type { Logger } from '@ottla/platform'
+import { readDueMs } from '@ottla/protocol/internal/job-headers'
 import type { CloseWait } from '../consumer/callbacks/close-wait.ts'
 import type { DeadLetters } from '../consumer/records/dead-letters.ts'
 import { isPromise } from '../consumer/records/record-decoder.ts'
@@ -27,6 +28,8 @@ type Job = Handed<unknown>
 /** The consumer operations that a `ShareRun` needs. */
 export interface ShareRunReader {
   readonly groupId: string
+  /** Whether records may be acquired before a slot is free for them. */
+  readonly prefetches: boolean
   readonly watch: HandlerWatch
   readonly logger: Logger | undefined
   readonly closeWait: CloseWait
@@ -56,6 +59,7 @@ export class ShareRun {
   readonly #deadLetters: DeadLetters | undefined
   #failure: { readonly error: unknown } | undefined
   #wake: (() => void) | undefined
+  #finishedMs = Number.NEGATIVE_INFINITY
 
   constructor(
     reader: ShareRunReader,
@@ -80,13 +84,15 @@ export class ShareRun {
   async run(): Promise<void> {
     const { runner } = this
     const isStopped = () => this.#failure !== undefined
+    // The retry of a held record can take the slot while `next` waits.
+    const mustNotTake = () => isStopped() || !runner.hasRoom
     try {
       while (!isStopped() && !this.#reader.isEnding()) {
         if (!runner.hasRoom) {
           await this.#changed()
           continue
         }
-        const next = this.#reader.next(isStopped)
+        const next = this.#reader.next(mustNotTake)
         const job = isPromise(next) ? await next : next
         if (job !== undefined) runner.add([job])
       }
@@ -102,7 +108,37 @@ export class ShareRun {
     if (this.#failure !== undefined) throw this.#failure.error
   }
 
-  /** Called when the consumer ends, and when it has given up its locks. */
+  /** Returns how many more records can start now, or `undefined` if that does not limit a fetch. */
+  countFree(): number | undefined {
+    const { eachRecord, concurrency = 1 } = this.#options
+    if (this.#reader.prefetches || eachRecord === undefined) return undefined
+    return Math.max(1, concurrency - this.runner.calls.length)
+  }
+
+  /** Whether its calls end by themselves, because they have a timeout. */
+  get isTimed(): boolean {
+    return this.#options.timeoutMs !== undefined && this.runner.calls.length > 0
+  }
+
+  /** Returns since when it has been busy without finishing a record. One long job among others is no wait. */
+  findStuckSinceMs(): number | undefined {
+    const busySinceMs = this.runner.findBusySinceMs()
+    return busySinceMs === undefined ? undefined : Math.max(busySinceMs, this.#finishedMs)
+  }
+
+  /** Returns how long the oldest record has been due, if records wait here for an outage or for evidence. */
+  findOldestDueAgeMs(): number | undefined {
+    if (!this.runner.isStalled) return undefined
+    const nowMs = this.#reader.watch.clock.now()
+    let oldestMs = nowMs
+    for (const { delivery, start } of this.runner.listItems()) {
+      const { headers, timestampMs } = delivery.records[start]!
+      if (timestampMs >= 0) oldestMs = Math.min(oldestMs, Math.max(timestampMs, readDueMs(headers, timestampMs)))
+    }
+    return Math.round(nowMs - oldestMs)
+  }
+
+  /** Called when the consumer ends, and when it has lost or given up locks. */
   interrupt(): void {
     if (this.#takesContext) this.runner.abort(this.#isLost)
     this.#wake?.()
@@ -140,8 +176,9 @@ export class ShareRun {
         this.#failure !== undefined || job.delivery.isSettled(job.start, job.end) || this.#isLost(job),
       onFinished: (jobs) => {
         for (const job of jobs) reader.finish(job)
+        if (this.runner.calls.length > 1) this.#finishedMs = reader.watch.clock.monotonicMs()
       },
-      onDropped: (job) => this.#isLost(job) || job.delivery.settleRange(job.start, job.end, 'release'),
+      onDropped: (job) => this.#isLost(job) || job.delivery.handBack(job.start, job.end),
       onFatal: (error) => this.#fail(error),
       onChanged: (hasFailed) => {
         if (hasFailed) reader.onFailed()
@@ -184,10 +221,17 @@ export class ShareRun {
     })()
   }
 
-  #settle({ delivery, start, end }: Job, verdict: FailureVerdict, { error }: Failure): undefined {
-    const { groupId, logger } = this.#reader
+  #settle(job: Job, verdict: FailureVerdict, { error }: Failure): undefined {
+    const { delivery, start, end } = job
+    const { groupId, logger, watch } = this.#reader
     const { topic, partition, offset, deliveryCount } = delivery.records[start]!
-    delivery.settleRange(start, end, verdict, { error })
+    for (let index = start; index < end && delivery.rules?.hasDeadLetterTopic; index += 1) {
+      const record = delivery.records[index]!
+      const isDead = verdict === 'reject' || delivery.isLastAttempt(record.deliveryCount)
+      if (isDead && !delivery.isSettled(index, index + 1) && !this.#isLost(job))
+        watch.onForwarded({ topic, partition, offset: record.offset, error }, true)
+    }
+    delivery.settleRange(start, end, verdict === 'reject' ? 'reject' : 'release', { error })
     logger?.warn({ groupId, topic, partition, offset, deliveryCount, verdict, error }, 'a handler failed')
   }
 

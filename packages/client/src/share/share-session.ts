@@ -9,7 +9,7 @@ import type { ConnectionPurpose } from '../connection/pool.ts'
 import { ClientError, isRetriableError } from '../errors.ts'
 import type { NodeEndpoint } from '../metadata-snapshot.ts'
 import { type AcknowledgementOutcome, sortedRanges } from './acknowledgements.ts'
-import type { Delivery, SharePartition } from './delivery.ts'
+import type { Delivery, GroupRules, SharePartition } from './delivery.ts'
 import { HeldRecords } from './held-records.ts'
 import type { Acquired } from './read-acquired.ts'
 import type { RetryPolicy } from './retry-policy.ts'
@@ -32,6 +32,21 @@ const FETCH_MARGIN_MS = 30_000
 const LOCK_MS = 30_000
 /** The number of consecutive failures before a warning, which takes about ten seconds with backoff. */
 const WARN_AFTER = 15
+/** How often the broker is asked for the age of its oldest due record. */
+export const AGE_INTERVAL_MS = 5_000
+/** An age that the broker has not confirmed for this long is unknown. */
+const AGE_KEPT_MS = 3 * AGE_INTERVAL_MS
+
+const RULES_QUERY = asExtension(deliveryLimitQuery, {})
+const AGE_QUERY = asExtension(deliveryLimitQuery, { wantsAge: true })
+
+/** What one fetch asks for. */
+export interface Demand {
+  /** How long the broker may wait for records. */
+  readonly waitMs: number
+  /** The most records to acquire, if `run` takes only what it can start. */
+  readonly freeCount: number | undefined
+}
 
 export interface ShareSessionOptions {
   readonly cluster: Cluster
@@ -41,13 +56,16 @@ export interface ShareSessionOptions {
   readonly purpose: ConnectionPurpose
   /** Whether the application is waiting for records. */
   readonly isWanted: () => boolean
-  /** Calls `fetch` at once, with the time for which the broker may wait for records. */
-  readonly runFetch: (fetch: (waitMs: number) => Promise<void>) => Promise<void>
+  /** Whether the age of the oldest due record is measured. */
+  readonly wantsAge: () => boolean
+  /** Calls `fetch` at once. */
+  readonly runFetch: (fetch: (demand: Demand) => Promise<void>) => Promise<void>
   readonly onAcquired: (delivery: Delivery, acquired: Acquired) => void
   readonly onOutcome: (outcome: AcknowledgementOutcome) => void
   readonly onProgress: () => void
   readonly isParked: () => boolean
   readonly isWaiting: () => boolean
+  readonly onLost: () => void
   /** Called when the partition leaders may have changed. */
   readonly onStale: () => void
   readonly onFailed: (error: unknown) => void
@@ -79,8 +97,9 @@ export class ShareSession {
   #wanted: ReadonlyMap<string, SharePartition> = new Map()
   /** The partitions that the broker has in the session. */
   #known: ReadonlyMap<string, SharePartition> = new Map()
-  readonly #limitQuery = asExtension(deliveryLimitQuery, {})
-  #deliveryLimit: number | undefined
+  #rules: GroupRules | undefined
+  #ageAskedMs = Number.NEGATIVE_INFINITY
+  #age: { readonly ageMs: number; readonly atMs: number } | undefined
   #connection: Connection | undefined
   #epoch = OPENING_EPOCH
   #isBusy = false
@@ -116,6 +135,22 @@ export class ShareSession {
     return this.#wanted.size > 0 && this.#failureCount >= WARN_AFTER ? this.#lastError : undefined
   }
 
+  /** The rules in the broker's last response, unless it is Apache Kafka. */
+  get rules(): GroupRules | undefined {
+    return this.#rules
+  }
+
+  /** How long the oldest available record of this broker's partitions has been due, if that is known. */
+  get oldestDueAgeMs(): number | undefined {
+    if (this.#wanted.size === 0 || this.#age === undefined) return undefined
+    return this.#options.cluster.clock.monotonicMs() - this.#age.atMs < AGE_KEPT_MS ? this.#age.ageMs : undefined
+  }
+
+  get #isAgeDue(): boolean {
+    if (this.#rules?.takesBack !== true || !this.#options.wantsAge()) return false
+    return this.#options.cluster.clock.monotonicMs() - this.#ageAskedMs >= AGE_INTERVAL_MS
+  }
+
   /** Sends any fetches, acknowledgements and renewals that are due. */
   pump(): void {
     if (this.#isBusy) return
@@ -145,7 +180,8 @@ export class ShareSession {
 
   async #work(): Promise<void> {
     for (;;) {
-      const isFetching = this.#wanted.size > 0 && this.#pause === undefined && this.#options.isWanted()
+      const isFetching =
+        this.#wanted.size > 0 && this.#pause === undefined && (this.#options.isWanted() || this.#isAgeDue)
       if (isFetching && this.#flushes.length === 0 && this.#held.fitsFetchOf(this.#wanted)) await this.#fetch()
       else if (isFetching || this.#flushes.length > 0 || this.#held.isDue) await this.#acknowledgeAll()
       // A session without partitions or records only takes one of the broker's limited slots.
@@ -230,14 +266,16 @@ export class ShareSession {
       return
     }
     const connection = this.#connection
-    await this.#options.runFetch((waitMs) => this.#sendFetch(connection, waitMs))
+    // A worker without a free slot still asks for the age, with a fetch of no records.
+    if (!this.#options.isWanted()) return this.#sendFetch(connection, { waitMs: 0, freeCount: 0 })
+    await this.#options.runFetch((demand) => this.#sendFetch(connection, demand))
   }
 
-  async #sendFetch(connection: Connection, waitMs: number): Promise<void> {
+  async #sendFetch(connection: Connection, demand: Demand): Promise<void> {
     const requested = this.#held.takeAcknowledgements()
     this.#isAcknowledging = requested.size > 0
     try {
-      const request = this.#fetchRequest(connection, requested, waitMs)
+      const request = this.#fetchRequest(connection, requested, demand)
       const timeoutMs = request.maxWaitMs + FETCH_MARGIN_MS
       this.#fetched(await connection.send(shareFetchApi, request, { timeoutMs }), requested)
     } catch (error) {
@@ -247,15 +285,19 @@ export class ShareSession {
   }
 
   /** Builds an incremental request: only changed partitions, and those with acknowledgements. */
-  #fetchRequest(connection: Connection, requested: RequestedPartitions, waitMs: number) {
-    const { config, memberId } = this.#options
+  #fetchRequest(connection: Connection, requested: RequestedPartitions, { waitMs, freeCount }: Demand) {
+    const { cluster, config, memberId } = this.#options
+    const hasModes = connection.versionFor(shareFetchApi) >= RENEW_FROM
     const isLimited = config.shareAcquireMode === 'record_limit'
-    if (isLimited && connection.versionFor(shareFetchApi) < RENEW_FROM) {
+    if (isLimited && !hasModes) {
       throw new ClientError('invalid-config', 'share.acquire.mode=record_limit needs Kafka 4.2 or later')
     }
     for (const [key, partition] of this.#wanted) if (!this.#known.has(key)) requested.include(partition)
     const forgotten = [...this.#known].flatMap(([key, partition]) => (this.#wanted.has(key) ? [] : [{ partition }]))
     this.#known = this.#wanted
+    const maxRecords = Math.min(config.maxPollRecords, freeCount ?? Number.POSITIVE_INFINITY)
+    const wantsAge = this.#isAgeDue
+    if (wantsAge) this.#ageAskedMs = cluster.clock.monotonicMs()
     return {
       groupId: config.groupId,
       memberId,
@@ -263,12 +305,12 @@ export class ShareSession {
       maxWaitMs: this.#held.isHolding ? Math.min(waitMs, BUSY_WAIT_MS) : waitMs,
       minBytes: config.fetchMinBytes,
       maxBytes: config.fetchMaxBytes,
-      maxRecords: config.maxPollRecords,
+      maxRecords,
       batchSize: config.maxPollRecords,
-      shareAcquireMode: isLimited ? 1 : 0,
+      shareAcquireMode: isLimited || (hasModes && freeCount !== undefined) ? 1 : 0,
       topics: requested.topics,
       forgottenTopicsData: byTopicId(forgotten, ({ partition }) => partition.partition),
-      unknownTags: this.#limitQuery,
+      unknownTags: wantsAge ? AGE_QUERY : RULES_QUERY,
     }
   }
 
@@ -279,7 +321,9 @@ export class ShareSession {
       this.#report(requested, key, errorOf(partition, acknowledgeErrorCode, acknowledgeErrorMessage))
     }
     const lockMs = response.acquisitionLockTimeoutMs > 0 ? response.acquisitionLockTimeoutMs : LOCK_MS
-    this.#deliveryLimit = extensionIn(deliveryLimit, response)?.count
+    this.#rules = extensionIn(deliveryLimit, response)
+    const ageMs = this.#rules?.oldestDueAgeMs ?? -1
+    if (ageMs >= 0) this.#age = { ageMs, atMs: this.#options.cluster.clock.monotonicMs() }
     let failure: KafkaError | undefined
     let hasRecords = false
     for (const [key, answer] of answers) {
@@ -300,7 +344,7 @@ export class ShareSession {
     if (error === undefined && answer.acquiredRecords.length > 0) {
       const bytes = answer.records ?? new Uint8Array(0)
       const delivery = this.#held.hold(partition, lockMs)
-      delivery.deliveryLimit = this.#deliveryLimit
+      delivery.rules = this.#rules
       onAcquired(delivery, { bytes, ranges: answer.acquiredRecords })
     }
     if (error === undefined) return undefined

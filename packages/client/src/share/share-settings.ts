@@ -1,3 +1,4 @@
+import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import { isWithoutEffect } from '../config/client-settings.ts'
 import { type ConfigOf, camelCase, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
 import { choice, flag, optionalText, plainText, whole } from '../config/setting.ts'
@@ -7,8 +8,8 @@ import { ClientError } from '../errors.ts'
 const INT32_MAX = 0x7fff_ffff
 
 /**
- * The share consumer's settings. Names and defaults are Kafka's, except `share.auto.renew`, which the Java client
- * lacks.
+ * The share consumer's settings. Names and defaults are Kafka's, except `share.auto.renew` and `share.prefetch`,
+ * which the Java client lacks.
  */
 export const shareConsumerSettings = {
   'group.id': optionalText('The share group to join. Required.'),
@@ -23,6 +24,10 @@ export const shareConsumerSettings = {
     'Acquire whole record batches, which may exceed `max.poll.records`, or respect that limit (Kafka 4.2 and later).',
   ),
   'share.auto.renew': flag(true, 'Renew the locks of unacknowledged records, for up to `max.poll.interval.ms`.'),
+  'share.prefetch': flag(
+    true,
+    'Let `run` with `eachRecord` acquire more records than it has free slots. That is faster for very short jobs.',
+  ),
   'max.poll.records': whole(500, { min: 1, max: INT32_MAX }, 'Acquire this many records from a broker at a time.'),
   'max.poll.interval.ms': whole(
     300_000,
@@ -36,6 +41,15 @@ export const shareConsumerSettings = {
   'client.rack': plainText('', 'The rack of this member, which is sent to the assignor of the group.'),
   'allow.auto.create.topics': consumerSettings['allow.auto.create.topics'],
 } as const
+
+export const shareConsumerDefaults: DefaultsTables = {
+  'safe-v2': {
+    'share.prefetch': {
+      value: false,
+      risk: 'A job can wait in a busy worker while another is idle, and a crash costs it an attempt although it has not started.',
+    },
+  },
+}
 
 export type ShareSettings = OptionsOf<typeof shareConsumerSettings>
 export type ShareConfig = ConfigOf<typeof shareConsumerSettings> & { readonly groupId: string }

@@ -1,0 +1,34 @@
+import { DeserializerUnavailableError, type UndecodableRecords } from '../consumer/records/record-decoder.ts'
+import { DeadLetterLimitError } from '../user-code/failure-policy.ts'
+import type { HandlerWatch } from '../user-code/handler-watch.ts'
+
+/** Makes the reader reject an undecodable record, with the cause for its dead letter. */
+export class RejectedRecordError extends Error {
+  constructor(cause: unknown) {
+    super('the record is rejected', { cause })
+    this.name = 'RejectedRecordError'
+  }
+}
+
+/**
+ * Sends undecodable records to the group's dead letter topic. If the group has none, a rejected record would be dropped,
+ * so the error ends the run instead.
+ */
+export function createUndecodableRejecter(
+  watch: HandlerWatch,
+  consecutiveMax: number,
+  hasDeadLetterTopic: () => boolean,
+): UndecodableRecords {
+  return (record, error) => {
+    if (!hasDeadLetterTopic()) throw error
+    if (watch.undecodableCount >= consecutiveMax) {
+      const reached = new DeadLetterLimitError(consecutiveMax, error)
+      watch.onDecided('dead-letter-limit', { error: reached })
+      throw new DeserializerUnavailableError(record, reached)
+    }
+    const { topic, partition, offset } = record
+    watch.undecodableCount += 1
+    watch.onForwarded({ topic, partition, offset, error }, true)
+    throw new RejectedRecordError(error)
+  }
+}
