@@ -18,7 +18,10 @@ export function planCommand(): Command {
 
 /** `ottla apply` */
 export function applyCommand(): Command {
-  return commandWithFiles('apply', 'Make topics, schemas, users, ACLs, quotas, connectors and SQL match a file.')
+  return commandWithFiles(
+    'apply',
+    'Make topics, queues, schemas, users, ACLs, quotas, connectors and SQL match a file.',
+  )
     .option(...YES_OPTION)
     .option('--allow-data-loss', 'with --yes, allow changes that can lose data, such as shorter retention')
     .option('--allow-key-moves', 'with --yes, allow more partitions or other defaults of a connector, which move keys')

@@ -27,7 +27,7 @@ export interface PlanOptions {
   readonly dev?: boolean | undefined
 }
 
-export type ResourceKind = 'topic' | 'schema' | 'user' | 'acl' | 'quota' | 'sql' | 'connector'
+export type ResourceKind = 'topic' | 'schema' | 'user' | 'acl' | 'quota' | 'queue' | 'sql' | 'connector'
 
 export interface Difference {
   readonly field: string
@@ -101,7 +101,7 @@ export type Depth = 'declared' | 'names' | 'all'
 /** Everything that is specific to one kind of resource. `plan`, `undeclared`, `uses` and `describe` are pure. */
 export interface Adapter<State = unknown, Work = unknown> {
   readonly kind: ResourceKind
-  readonly section: 'topics' | 'schemas' | 'users' | 'acls' | 'quotas' | 'sql' | 'connectors'
+  readonly section: 'topics' | 'schemas' | 'users' | 'acls' | 'quotas' | 'queues' | 'sql' | 'connectors'
   readonly service: keyof Services
   /** `earlier` has the states of the kinds that were read before. */
   read(services: Services, declaration: Declaration, depth: Depth, earlier?: Snapshot): Promise<State>

@@ -39,6 +39,18 @@ export interface DeclaredQuota {
   readonly values: Readonly<Record<string, number | null>>
 }
 
+export interface DeclaredQueue {
+  readonly at: Place
+  readonly topic: string
+  /** The size and the settings of its topic, if the queue has any. */
+  readonly topicSettings: DeclaredTopic | undefined
+  readonly deadLetterTopic: string | undefined
+  /** The settings of its share group. `null` resets one. */
+  readonly config: Readonly<Record<string, string | null>>
+  /** The settings that only a default has turned on, and that are left out if the broker lacks them. */
+  readonly optional: readonly string[]
+}
+
 export interface DeclaredConnector {
   readonly at: Place
   readonly state: 'running' | 'paused' | 'stopped' | undefined
@@ -69,6 +81,8 @@ export class Declaration {
   readonly users = new Map<string, DeclaredUser>()
   readonly acls = new Map<string, { readonly at: Place; readonly acl: Acl }>()
   readonly quotas = new Map<string, DeclaredQuota>()
+  /** By the id of the share group. */
+  readonly queues = new Map<string, DeclaredQueue>()
   readonly connectors = new Map<string, DeclaredConnector>()
   readonly sql = new Map<string, DeclaredStatement>()
   /** The names of resources that the files mention but leave alone. They are never deleted. */

@@ -12,6 +12,7 @@ import {
 import { Declaration } from './declaration.ts'
 import { acls } from './kinds/acls.ts'
 import { connectors } from './kinds/connectors.ts'
+import { queues } from './kinds/queues.ts'
 import { quotas } from './kinds/quotas.ts'
 import { schemas } from './kinds/schemas.ts'
 import { sql } from './kinds/sql.ts'
@@ -19,7 +20,7 @@ import { topics } from './kinds/topics.ts'
 import { users } from './kinds/users.ts'
 
 /** In the order of their changes, unless the graph needs another. ACLs follow topics, because a topic's first ACL can lock out the caller. */
-export const adapters: readonly Adapter[] = [topics, schemas, users, acls, quotas, sql, connectors]
+export const adapters: readonly Adapter[] = [topics, schemas, users, acls, quotas, queues, sql, connectors]
 
 const SERVICE_NAMES = {
   client: 'a broker',

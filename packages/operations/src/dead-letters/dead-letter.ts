@@ -1,5 +1,6 @@
 import { type ConsumedRecord, failureHeaders, headerAsString } from '@ottla/client'
 import { RETRIED_TOPIC_HEADER } from '@ottla/client/internal'
+import { DELAY_HEADER } from '@ottla/protocol/internal/job-headers'
 
 /** A record of a dead letter topic, separated into the failed record and the description of its failure. */
 export interface DeadLetter {
@@ -75,7 +76,8 @@ export function parseDeadLetter({ key, value, headers }: ConsumedRecord): DeadLe
     source: read(convention.topic) || null,
     partition: /^\d{1,9}$/.test(partition) ? Number(partition) : undefined,
     error: convention.errors.map(read).find((text) => text !== undefined),
-    headers: headers.filter((header) => failure.get(header.key) !== header),
+    // A delay counts from the timestamp, which is new in a dead letter, and the job has waited for it already.
+    headers: headers.filter((header) => failure.get(header.key) !== header && header.key !== DELAY_HEADER),
     hasRecord: !failure.has(UNREPLAYABLE_HEADER) && (convention !== shareGroups || key !== null || value !== null),
   }
 }

@@ -1,3 +1,4 @@
+import { type Client, succeeded } from '@ottla/client'
 import { checkReplay, type DeadLetterSummary, replayDeadLetters, summarizeDeadLetters } from '@ottla/operations'
 import { Command } from 'commander'
 import { accessOptions, type ClusterAccess, withClient } from '../../connection/cluster-access.ts'
@@ -9,6 +10,7 @@ import { type ConfirmOptions, confirmIfInteractive, confirmOptions } from '../..
 
 interface ListOptions extends ClusterAccess {
   readonly output: OutputFormat
+  readonly queue?: boolean
 }
 
 interface ReplayOptions extends ListOptions, ConfirmOptions {
@@ -27,7 +29,13 @@ export function deadLettersCommand(): Command {
     'Inspect and replay the dead letters of Connect, Streams, SQL, share groups and consumers.',
   )
   const add = (name: string, description: string) =>
-    accessOptions(deadLetters.command(name).description(description).argument('<topic>', 'the dead letter topic'))
+    accessOptions(
+      deadLetters
+        .command(name)
+        .description(description)
+        .argument('<topic>', 'the dead letter topic')
+        .option('--queue', "the argument is a queue's share group; use its dead letter topic"),
+    )
 
   add('list', 'Count the dead letters of a topic by their source topic.').addOption(outputOption()).action(list)
 
@@ -53,23 +61,26 @@ Every consumer of the source topic receives the replayed records.
 Examples:
   ottla dead-letters replay orders.dead --dry-run
   ottla dead-letters replay shop.dead --source orders
+  ottla dead-letters replay --queue mails
   ottla dead-letters replay sink.dead --to orders.retry`,
     )
     .action(replay)
   return deadLetters
 }
 
-async function list(topic: string, options: ListOptions): Promise<void> {
+async function list(name: string, options: ListOptions): Promise<void> {
   await withClient(options, async (client) => {
+    const topic = options.queue ? await findTopicOfQueue(client, name) : name
     const { sources } = await summarizeDeadLetters(client, topic)
     const rows = sources.map((row) => ({ ...row, lastError: row.lastError ?? null }))
     printRows(rows, ['source', 'pending', 'replayed', 'withoutRecord', 'lastError'], options.output)
   })
 }
 
-async function replay(topic: string, options: ReplayOptions): Promise<void> {
+async function replay(name: string, options: ReplayOptions): Promise<void> {
   const { to, again: isRepeat = false, dryRun = false, output } = options
   await withClient(options, async (client) => {
+    const topic = options.queue ? await findTopicOfQueue(client, name) : name
     const summary = await summarizeDeadLetters(client, topic)
     const chosen = chooseSources(summary, options.source)
     const targets = chosen
@@ -101,6 +112,16 @@ async function replay(topic: string, options: ReplayOptions): Promise<void> {
     data.replayed = await replayDeadLetters(client, { ...plan, onRejected: options.skipRejected ? skip : undefined })
     printOutcome(`replayed ${what}${data.rejected > 0 ? `, except ${data.rejected} rejected` : ''}`, data, output)
   })
+}
+
+async function findTopicOfQueue({ admin }: Client, name: string): Promise<string> {
+  const names = ['errors.deadletterqueue.topic.name']
+  const [group] = succeeded(await admin.configs.describe([{ type: 'group', name }], { names }))
+  const topic = group!.settings[0]?.value
+  if (topic) return topic
+  throw new InputError(
+    `the group ${name} has no dead letter topic; check its name, or name the topic that its workers write without --queue`,
+  )
 }
 
 function chooseSources({ topic, sources }: DeadLetterSummary, names: readonly string[] | undefined) {

@@ -6,13 +6,13 @@ import { expandUnits } from '../../configs/units.ts'
 import { parseAclHost } from '../../security/acl-hosts.ts'
 import { aclKey, aclResources, parseOperations, roleOperations, rulesOn } from '../../security/acl-rules.ts'
 import { parsePrincipal } from '../../security/principal.ts'
-import type { Declaration, Dialect, Place } from '../declaration.ts'
+import type { Declaration, DeclaredTopic, Dialect, Place } from '../declaration.ts'
 import { identify, isUnterminated, readDialect, splitScript } from '../sql-text.ts'
 import type { KafkaFile } from './format.ts'
 import { attempt } from './source-document.ts'
 import type { Expanded } from './variables.ts'
 
-type Entry<Section extends keyof KafkaFile> =
+export type Entry<Section extends keyof KafkaFile> =
   NonNullable<KafkaFile[Section]> extends infer All
     ? All extends readonly (infer Each)[]
       ? Each
@@ -27,16 +27,28 @@ export function declareOnce<T extends { readonly at: Place }>(all: Map<string, T
 }
 
 export function declareTopic(declaration: Declaration, at: Place, name: string, topic: Entry<'topics'>): void {
+  declareOnce(declaration.topics, name, parseTopic(declaration, at, name, topic))
+}
+
+export function parseTopic(declaration: Declaration, at: Place, name: string, topic: Entry<'topics'>): DeclaredTopic {
   if (!/^(?!\.\.?$)[\w.-]{1,249}$/.test(name))
     throw new InputError(`${at()}: '${name}' is not a topic name; use up to 249 letters, digits, '.', '_' and '-'`)
-  const settings = Object.entries(topic?.config ?? {}).map(([setting, value]) => [
+  const [partitions, replicationFactor] = [topic?.partitions, topic?.replicationFactor].map((one) => countOf(at, one))
+  return { at, partitions, replicationFactor, config: parseSettings(declaration, at, topic?.config) }
+}
+
+export function parseSettings(
+  declaration: Declaration,
+  at: Place,
+  given: Readonly<Record<string, string | number | boolean | null>> | null | undefined,
+): Record<string, string | null> {
+  const settings = Object.entries(given ?? {}).map(([setting, value]) => [
     setting,
     value === null
       ? null
       : attempt(at, () => declaration.convert(setting, value, expandUnits(setting, withoutExponent(String(value))))),
   ])
-  const [partitions, replicationFactor] = [topic?.partitions, topic?.replicationFactor].map((one) => countOf(at, one))
-  declareOnce(declaration.topics, name, { at, partitions, replicationFactor, config: Object.fromEntries(settings) })
+  return Object.fromEntries(settings)
 }
 
 export function countOf(at: Place, value: string | number | undefined): number | undefined {

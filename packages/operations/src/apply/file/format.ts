@@ -78,6 +78,28 @@ const quota = z.strictObject({
   }),
 })
 
+const queue = z.strictObject({
+  topic: text.optional().describe("The topic of its jobs. Defaults to the queue's name."),
+  ...topic.shape,
+  start: z
+    .enum(['earliest', 'latest'])
+    .optional()
+    .describe('Whether the first worker gets the jobs that were sent before it. Defaults to earliest.'),
+  attempts: count.optional().describe('How often a job is delivered before it becomes a dead letter. Defaults to 5.'),
+  delays: z.boolean().optional().describe('Whether delayMs and deliverAt of send apply. Defaults to true.'),
+  priorities: z
+    .union([z.boolean(), z.array(text).min(1)], 'expected true, false or a list of key prefixes')
+    .optional()
+    .describe(
+      'Whether priority of send applies. Defaults to true. A list of key prefixes also orders equal priorities.',
+    ),
+  deadLetterTopic: z
+    .union([text, z.literal(false)], 'expected the name of a topic, or false')
+    .optional()
+    .describe("Defaults to the queue's name with -dead. With false, a job that keeps failing is dropped."),
+  groupConfig: z.record(text, scalar.nullable()).nullish().describe('Further settings of the share group.'),
+})
+
 export const connectorState = z.enum(['running', 'paused', 'stopped'])
 const connector = z.strictObject({
   state: connectorState.optional().describe('Without it, a new connector runs, and an existing one keeps its state.'),
@@ -101,6 +123,7 @@ export const fileFormat = z
     users: z.record(text, user).nullish(),
     acls: z.array(acl).nullish(),
     quotas: z.array(quota).nullish(),
+    queues: z.record(text, queue.nullish()).nullish().describe('By the id of the share group.'),
     connectors: z.record(text, connector).nullish(),
     sql: z.array(text).nullish().describe('Statements, or the paths of .sql files.'),
   })

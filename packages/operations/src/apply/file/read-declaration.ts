@@ -13,6 +13,7 @@ import {
   declareScript,
   declareTopic,
 } from './declare.ts'
+import { declareQueue, declareQueueTopics } from './declare-queue.ts'
 import { fileFormat, type KafkaFile } from './format.ts'
 import { attempt, SourceDocument } from './source-document.ts'
 import { STRIMZI_KINDS, StrimziResource } from './strimzi.ts'
@@ -47,6 +48,7 @@ export async function readDeclaration(
     if (source.peek(['kind']) === undefined) await new FileReader(disk, source, declaration, variables).read()
     else readKubernetes(source, declaration, variables)
   }
+  declareQueueTopics(declaration)
   for (const name of Object.keys(given).filter((one) => !variables.used.has(one))) {
     const near = nearest(name, [...variables.used])
     declaration.warnings.push(`the files do not use the variable ${name}${near ? `; did you mean ${near}?` : ''}`)
@@ -135,6 +137,8 @@ class FileReader {
       declareAcls(declaration, source.at(['acls', index]), acl, 'reject')
     for (const [index, quota] of (file.quotas ?? []).entries())
       declareQuota(declaration, source.at(['quotas', index]), quota)
+    for (const [name, queue] of Object.entries(file.queues ?? {}))
+      declareQueue(declaration, source.at(['queues', name]), name, queue)
     for (const [name, connector] of Object.entries(file.connectors ?? {})) {
       const at = source.at(['connectors', name])
       const { config } = connector
