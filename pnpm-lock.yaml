@@ -1034,6 +1034,19 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../../packages/client
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+    devDependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      typescript:
+        specifier: 7.1.2
+        version: 7.1.2
 
   examples/replica:
     devDependencies:

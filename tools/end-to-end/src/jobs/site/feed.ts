@@ -1,4 +1,4 @@
-import { type Client, connect } from '@ottla/client'
+import { type Client, connect, type JobOptions } from '@ottla/client'
 import type { Row } from '../observer.ts'
 import type { Site } from './site.ts'
 
@@ -39,12 +39,18 @@ export class Feed {
   }
 
   /** Sends a record without waiting, and throws if an earlier one has failed. Without `row`, the job must leave it out. */
-  send(key: string, value: string | Uint8Array, row?: Row, timestampMs = Date.now() - this.ageMs): void {
+  send(
+    key: string,
+    value: string | Uint8Array,
+    row?: Row,
+    timestampMs = Date.now() - this.ageMs,
+    options?: JobOptions,
+  ): void {
     if (this.#failure !== undefined) throw this.#failure
     const flight = { sentMs: performance.now() }
     this.#inFlight.add(flight)
     void this.#producer
-      .send(this.#topic, { key, value, timestampMs })
+      .send(this.#topic, { key, value, timestampMs }, options)
       .then(
         () => row && this.#acknowledged.push(row),
         (error: unknown) => {
