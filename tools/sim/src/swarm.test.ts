@@ -23,7 +23,7 @@ const SEED_COUNTS: Readonly<Record<string, number>> = {
 
 /** CI runs only this many of those seeds. It still runs every workload, and all regression seeds. */
 const SEED_COUNTS_IN_CI: Readonly<Record<string, number>> = { produce: 10, compaction: 4 }
-const COSTLY_WORKLOADS = ['cluster', 'share', 'streams', 'processor', 'sql', 'sql-windows', 'links', 'balance']
+const COSTLY_WORKLOADS = ['cluster', 'share', 'queue', 'streams', 'processor', 'sql', 'sql-windows', 'links', 'balance']
 
 /** Creates a workload that only runs `step`. */
 function workloadOf(step: (seed: number) => Promise<string>): Workload {

@@ -10,6 +10,7 @@ import { metadataWorkload } from './workload/metadata.ts'
 import { operatorWorkload } from './workload/operator.ts'
 import { processorWorkload } from './workload/processor.ts'
 import { produceWorkload } from './workload/produce.ts'
+import { queueWorkload } from './workload/queue.ts'
 import { quorumWorkload } from './workload/quorum.ts'
 import { shareWorkload } from './workload/share.ts'
 import { sqlWorkload } from './workload/sql.ts'
@@ -38,6 +39,7 @@ export const workloads: readonly Workload[] = [
   applicationsWorkload,
   clusterWorkload,
   shareWorkload,
+  queueWorkload,
   tieredWorkload,
   operatorWorkload,
   agedWorkload,

@@ -55,7 +55,7 @@ export interface ClusterTurn {
 }
 
 /** An application that runs in addition to the plain producers and consumers. */
-export type ClusterWorkName = 'exactly once' | 'group' | 'topics' | 'compaction' | 'share'
+export type ClusterWorkName = 'exactly once' | 'group' | 'topics' | 'compaction' | 'share' | 'queue'
 
 export interface ClusterPlan {
   readonly brokerIds: readonly number[]

@@ -1,3 +1,4 @@
+import { QueueWork } from '../share/queue-work.ts'
 import { ShareWork } from '../share/share-work.ts'
 import type { ClusterStage } from './cluster-stage.ts'
 import type { ClusterWork } from './cluster-work.ts'
@@ -19,6 +20,8 @@ export function workOf(stage: ClusterStage): ClusterWork | undefined {
       return new GroupWork(stage)
     case 'share':
       return new ShareWork(stage)
+    case 'queue':
+      return new QueueWork(stage)
     case 'topics':
       return new TopicsWork(stage)
     case 'compaction':
