@@ -5,6 +5,8 @@ import { cacheFolder, lastLines, runProgram } from '@ottla/rig'
 interface Peer {
   readonly packageName: string
   readonly version: string
+  /** The optional peer dependencies that it needs, with their versions. */
+  readonly peers?: readonly string[]
   /** Compiles the native code of a package that has none prebuilt on npm. */
   readonly build?: (packageFolder: string) => Promise<void>
 }
@@ -28,11 +30,8 @@ const STEP_MS_MAX = 600_000
 export async function installPeers(isWanted: (name: string) => boolean): Promise<Map<string, string>> {
   const folders = new Map<string, string>()
   for (const [name, peer] of Object.entries(peers).filter(([name]) => isWanted(name))) {
-    const folder = cacheFolder('clients', process.version, `${name}-${peer.version}`)
     try {
-      await install(peer, folder)
-      await run(process.execPath, ['--input-type=module', '--eval', `await import('${peer.packageName}')`], folder)
-      folders.set(name, folder)
+      folders.set(name, await installPackage(name, peer))
     } catch (error) {
       process.stderr.write(`no rows with ${peer.packageName} on Node ${process.version}: ${(error as Error).message}\n`)
     }
@@ -40,12 +39,24 @@ export async function installPeers(isWanted: (name: string) => boolean): Promise
   return folders
 }
 
-async function install({ packageName, version, build }: Peer, folder: string): Promise<void> {
+/** Installs a package in the cache, checks that it loads, and returns its project directory. */
+export async function installPackage(name: string, peer: Peer): Promise<string> {
+  const folder = cacheFolder('clients', process.version, `${name}-${peer.version}`)
+  await install(peer, folder)
+  await run(process.execPath, ['--input-type=module', '--eval', `await import('${peer.packageName}')`], folder)
+  return folder
+}
+
+async function install({ packageName, version, peers = [], build }: Peer, folder: string): Promise<void> {
   const done = join(folder, 'done')
   if (existsSync(done)) return
   writeFileSync(join(folder, 'package.json'), '{ "private": true }\n')
   // Install scripts are skipped, because they download binaries from hosts other than the registry.
-  await run('npm', ['install', '--ignore-scripts', '--no-audit', '--no-fund', `${packageName}@${version}`], folder)
+  await run(
+    'npm',
+    ['install', '--ignore-scripts', '--no-audit', '--no-fund', `${packageName}@${version}`, ...peers],
+    folder,
+  )
   await build?.(join(folder, 'node_modules', packageName))
   writeFileSync(done, '')
 }

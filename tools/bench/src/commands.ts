@@ -18,6 +18,7 @@ const OMITTED_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   mirror: STARTED_BROKERS,
   native: ['--bootstrap', ...PEER, ...STARTED_BROKERS],
   plan: ['--bootstrap'],
+  queue: ['--bootstrap', ...PEER, '--folder'],
   quorum: ['--folder'],
   registry: PEER,
   'store-engines': ['--bootstrap', ...PEER, '--override'],

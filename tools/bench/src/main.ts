@@ -61,6 +61,7 @@ import { type ProductionOptions, productionColumns } from './production/stage.ts
 import { renderPublished } from './published/pages.ts'
 import { readResults, recordResult } from './published/results.ts'
 import { publishedTables } from './published/tables.ts'
+import { benchQueue, type QueueOptions, queueColumns } from './queue.ts'
 import { benchQuorum, type QuorumOptions, quorumColumns } from './quorum/index.ts'
 import { benchRegistry, type RegistryOptions, registryColumns } from './registry.ts'
 import { benchRegress, type RegressOptions, regressParts } from './regress.ts'
@@ -176,6 +177,13 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--commits <count>', 'offset commits per round', parseNumber, 200_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: GroupsOptions) => report(options, groupsColumns, (onRound) => benchGroups(options, onRound)))
+  command(program, 'queue', 'a worker with empty jobs, compared with BullMQ; needs redis-server')
+    .option('--jobs <count>', 'jobs in the backlog', parseCount, 100_000)
+    .option('--concurrency <count>', 'slots of the worker', parseCount, 50)
+    .option('--rate <jobs>', 'jobs per second in the steady flow', parseNumber, 1_000)
+    .option('--seconds <seconds>', 'duration of a round of the steady flow', parseNumber, 10)
+    .option('--only <row...>', 'only rows whose name contains one of these')
+    .action((options: QueueOptions) => report(options, queueColumns, (onRound) => benchQueue(options, onRound)))
   command(program, 'share', 'throughput of share group workers that drain a backlog', 3, '4.4.0')
     .option('--records <count>', 'JSON events of about 300 bytes in the backlog', parseCount, 1_000_000)
     .option('--workers <count>', 'members of the share group', parseNumber, 10)
