@@ -1,4 +1,4 @@
-import type { Clock } from '@ottla/platform'
+import { type Clock, maxOf } from '@ottla/platform'
 import {
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
@@ -358,7 +358,7 @@ export class ClientMetrics implements ExchangeObserver {
       const { state, reason } = chooseWorst(all.flatMap((one) => (one.name === name ? one.health : [])))
       add('work', 'status', 1, { kind, name, state: reason === 'paused' ? reason : state })
       const ages = all.flatMap((one) => (one.name === name ? (one.oldestDueAgeMs ?? []) : []))
-      if (ages.length > 0) add('queue', 'oldest-due-age-ms', Math.max(...ages), { name })
+      if (ages.length > 0) add('queue', 'oldest-due-age-ms', maxOf(ages), { name })
     }
   }
 

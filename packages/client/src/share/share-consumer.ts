@@ -1,4 +1,4 @@
-import { endsWithin, type Timer } from '@ottla/platform'
+import { endsWithin, maxOf, type Timer } from '@ottla/platform'
 import { UUID_BYTES, uuidFromBytes } from '@ottla/protocol'
 import type { Admin } from '../admin/admin.ts'
 import type { Cluster } from '../cluster.ts'
@@ -540,7 +540,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
       readWork: () => {
         const work = this.#watch.readWork('queue', () => this.health())
         const ages = [fetcher.oldestDueAgeMs, this.#run?.findOldestDueAgeMs()].flatMap((ageMs) => ageMs ?? [])
-        return work && ages.length > 0 ? { ...work, oldestDueAgeMs: Math.max(...ages) } : work
+        return work && ages.length > 0 ? { ...work, oldestDueAgeMs: maxOf(ages) } : work
       },
       get assignedCount() {
         return fetcher.partitions.length

@@ -1,4 +1,4 @@
-import { backoffAfter, endsWithin, type Timer } from '@ottla/platform'
+import { backoffAfter, endsWithin, maxOf, type Timer } from '@ottla/platform'
 import type { Uuid } from '@ottla/protocol'
 import type { Cluster } from '../cluster.ts'
 import type { RecordDecoder } from '../consumer/records/record-decoder.ts'
@@ -111,7 +111,7 @@ export class ShareFetcher {
   /** How long the oldest record that no member has acquired has been due, if a broker has reported that. */
   get oldestDueAgeMs(): number | undefined {
     const ages = [...this.#sessions.values()].flatMap(({ oldestDueAgeMs }) => oldestDueAgeMs ?? [])
-    return ages.length === 0 ? undefined : Math.max(...ages)
+    return ages.length === 0 ? undefined : maxOf(ages)
   }
 
   /** Sets whether the application is waiting for records. */
