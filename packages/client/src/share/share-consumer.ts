@@ -64,7 +64,7 @@ type Take<Item> = (nowMs: number) => Handed<Item> | undefined
 /** What a share consumer gets from its client. */
 type ShareOwner = Pick<ConsumerOwner, 'send' | 'defaults'> & { readonly admin?: Admin }
 
-const ownOptions = ['topics', 'key', 'value', 'undecodable', 'retry', 'onAcknowledged', 'signal']
+const ownOptions = ['topics', 'key', 'value', 'undecodable', 'strictSchemas', 'retry', 'onAcknowledged', 'signal']
 /** How long `close` tries to acknowledge and leave. An unreachable cluster must not delay shutdown. */
 const LEAVE_MS = 10_000
 const ended = { done: true, value: undefined } as const

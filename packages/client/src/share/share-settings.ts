@@ -2,7 +2,7 @@ import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import { isWithoutEffect } from '../config/client-settings.ts'
 import { type ConfigOf, camelCase, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
 import { choice, flag, optionalText, plainText, whole } from '../config/setting.ts'
-import { consumerSettings } from '../consumer/consumer-settings.ts'
+import { consumerDefaults, consumerSettings } from '../consumer/consumer-settings.ts'
 import { ClientError } from '../errors.ts'
 
 const INT32_MAX = 0x7fff_ffff
@@ -48,6 +48,7 @@ export const shareConsumerDefaults: DefaultsTables = {
       value: false,
       risk: 'A job can wait in a busy worker while another is idle, and a crash costs it an attempt although it has not started.',
     },
+    strictSchemas: consumerDefaults['safe-v2']!.strictSchemas!,
   },
 }
 

@@ -16,6 +16,8 @@ export interface Decoding<K, V> {
    * error. `skip` rejects it. A function receives the raw record, which is then rejected.
    */
   readonly undecodable?: UndecodableRecords | undefined
+  /** As for a consumer: whether a registry serde without its own `defaults` rejects a value that it would misread. */
+  readonly strictSchemas?: boolean | undefined
 }
 
 /** The topics of a share consumer and their deserializers. */
@@ -29,6 +31,11 @@ export class ShareSubscription {
   readonly #deserializers = new Map<string, TopicDeserializers>()
 
   constructor(decoding: Decoding<unknown, unknown>) {
+    if (typeof (decoding.strictSchemas ?? false) !== 'boolean')
+      throw new ClientError(
+        'invalid-config',
+        `strictSchemas=${JSON.stringify(decoding.strictSchemas)}: expected a boolean`,
+      )
     this.#decoding = decoding
   }
 
@@ -47,6 +54,7 @@ export class ShareSubscription {
     return new RecordDecoder(topic, {
       key,
       value,
+      strictSchemas: this.#decoding.strictSchemas,
       undecodable: this.#decoding.undecodable ?? this.undecodableOfRun ?? 'stop',
     })
   }

@@ -413,3 +413,16 @@ it.each([{}, lookAhead])('reports the age of the oldest due job of a group with 
     expect(readAgeSeconds()).toBe(0)
   }),
 )
+
+it.each([
+  ['safe-v1', undefined],
+  ['safe-v2', true],
+] as const)('with %s, passes strictSchemas=%s to its deserializers', (defaults, expected) =>
+  play(async (stage, client) => {
+    await configure(client)
+    await write(client, 1)
+    const value = { deserialize: (_bytes: Uint8Array, context: { strictSchemas?: boolean }) => [context.strictSchemas] }
+    const [record] = await join(stage, defaults, { value }).poll({ timeoutMs: 10_000 })
+    expect(record!.value).toEqual([expected])
+  }),
+)
