@@ -15,7 +15,7 @@ const canRun = findPostgres() !== undefined && hasMinio && hasTableReaders()
 const EVENT_OF_JOB: Record<JobName, EventName> = {
   service: 'wrong-password',
   processor: 'wrong-password',
-  queue: 'bad-record',
+  queue: 'wrong-password',
   replica: 'rolling-deploy',
   'live-view': 'new-secret',
   archive: 'bad-record',
