@@ -1,27 +1,51 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { clientSettings, withoutEffect } from '../src/config/client-settings.ts'
+import { clientDefaults, clientSettings, withoutEffect } from '../src/config/client-settings.ts'
 import { camelCase } from '../src/config/parse-settings.ts'
-import { producerSettings } from '../src/config/producer-settings.ts'
+import { producerDefaults, producerSettings } from '../src/config/producer-settings.ts'
 import { securitySettings } from '../src/config/security-settings.ts'
 import type { ClientSettingTable } from '../src/config/setting.ts'
-import { consumerSettings } from '../src/consumer/consumer-settings.ts'
+import { consumerDefaults, consumerSettings } from '../src/consumer/consumer-settings.ts'
 import { shareConsumerSettings } from '../src/share/share-settings.ts'
+import { formatOptionTypes, formatValue } from './option-types.ts'
 
-const PAGE = 'docs/reference/client-config.md'
-
-/** Writes the reference page, or with `--check` reports whether it is current. Returns the exit code. */
+/** Writes the reference page and the option types, or with `--check` reports whether they are current. Returns the exit code. */
 export function main(root: string, args: readonly string[]): number {
-  const file = join(root, PAGE)
-  const content = page()
-  if (existsSync(file) && readFileSync(file, 'utf8') === content) return 0
-  if (args.includes('--check')) {
-    console.log(`${PAGE} is not current: run pnpm --filter @ottla/client generate`)
-    return 1
+  const files = { 'docs/reference/client-config.md': page(), 'packages/client/src/generated/options.ts': optionTypes() }
+  for (const [path, content] of Object.entries(files)) {
+    const file = join(root, path)
+    if (existsSync(file) && readFileSync(file, 'utf8') === content) continue
+    if (args.includes('--check')) {
+      console.log(`${path} is not current: run pnpm --filter @ottla/client generate`)
+      return 1
+    }
+    writeFileSync(file, content)
+    console.log(`wrote ${path}`)
   }
-  writeFileSync(file, content)
-  console.log(`wrote ${PAGE}`)
   return 0
+}
+
+function optionTypes(): string {
+  return formatOptionTypes([
+    {
+      name: 'ClientSettingOptions',
+      sources: { 'config/client-settings.ts': 'clientSettings', 'config/security-settings.ts': 'securitySettings' },
+      settings: { ...clientSettings, ...securitySettings },
+      defaults: clientDefaults,
+    },
+    {
+      name: 'ProducerSettingOptions',
+      sources: { 'config/producer-settings.ts': 'producerSettings' },
+      settings: producerSettings,
+      defaults: producerDefaults,
+    },
+    {
+      name: 'ConsumerSettingOptions',
+      sources: { 'consumer/consumer-settings.ts': 'consumerSettings' },
+      settings: consumerSettings,
+      defaults: consumerDefaults,
+    },
+  ])
 }
 
 function page(): string {
@@ -73,15 +97,7 @@ ${ignored.map((name) => `\`${name}\``).join(', ')}.
 function table(settings: ClientSettingTable): string {
   const rows = Object.entries(settings).map(
     ([name, { text, expected, defaultValue }]) =>
-      `| \`${name}\` | \`${camelCase(name)}\` | ${text.replaceAll('|', '\\|')} | ${shown(defaultValue)} | ${expected} |`,
+      `| \`${name}\` | \`${camelCase(name)}\` | ${text.replaceAll('|', '\\|')} | ${formatValue(defaultValue)} | ${expected} |`,
   )
   return ['| Name | Option | Description | Default | Valid values |', '|---|---|---|---|---|', ...rows].join('\n')
-}
-
-/** Formats a default value as it is written in a configuration. Assignors are shown by name. */
-function shown(value: unknown): string {
-  if (value === undefined || value === '') return ''
-  if (Array.isArray(value)) return value.map(shown).join(', ')
-  if (typeof value === 'object' && value !== null && 'name' in value) return `\`${String(value.name)}\``
-  return `\`${String(value)}\``
 }

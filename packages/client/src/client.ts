@@ -9,7 +9,7 @@ import type { ClientPlatform } from './client-platform.ts'
 import { Cluster } from './cluster.ts'
 import { clientDefaults, clientSettings, isWithoutEffect } from './config/client-settings.ts'
 import { applyDefaults } from './config/other-defaults.ts'
-import { type OptionsOf, parseSettings } from './config/parse-settings.ts'
+import { parseSettings } from './config/parse-settings.ts'
 import { producerDefaults } from './config/producer-settings.ts'
 import { securitySettings } from './config/security-settings.ts'
 import { inheritSettings, pickSharedSettings, type SharedSettings } from './config/shared-settings.ts'
@@ -27,6 +27,7 @@ import { PartitionReader, type ReadOptions, readOptionNames } from './consumer/p
 import type { SendRecord } from './consumer/records/dead-letters.ts'
 import type { RecordOf, TopicSelection } from './consumer/topics.ts'
 import { ClientError, describeError } from './errors.ts'
+import type { ClientSettingOptions } from './generated/options.ts'
 import { chooseWorst, createHealth, type Health } from './health.ts'
 import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 import type { ClientMetric } from './metrics/client-metrics.ts'
@@ -53,7 +54,7 @@ const settings = { ...clientSettings, ...securitySettings }
  * The options of `connect`: Kafka's connection, security and metadata settings, in camelCase or under their dotted
  * names, and the options below.
  */
-export interface ClientOptions extends OptionsOf<typeof settings> {
+export interface ClientOptions extends ClientSettingOptions {
   /** One or more brokers of the cluster as `host:port`, in an array or separated by commas. */
   readonly bootstrapServers?: string | readonly string[] | undefined
   /** Kafka's name for `bootstrapServers`. */

@@ -1,7 +1,8 @@
 import type { Logger } from '@ottla/platform'
 import { isWithoutEffect } from '../config/client-settings.ts'
-import { type ConfigOf, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
+import { type ConfigOf, parseSettings } from '../config/parse-settings.ts'
 import { ClientError } from '../errors.ts'
+import type { ConsumerSettingOptions } from '../generated/options.ts'
 import type { Verdict } from '../position/verdict.ts'
 import type { Deserializer } from '../serde/index.ts'
 import type { RebalanceHandlers } from './assignment.ts'
@@ -15,9 +16,7 @@ import type { TopicSelection } from './topics.ts'
  * The options of `client.consumer`: Kafka's consumer settings, in camelCase or under their dotted names, and the
  * options below.
  */
-export interface ConsumerOptions<K = Uint8Array, V = Uint8Array>
-  extends OptionsOf<typeof consumerSettings>,
-    RebalanceHandlers {
+export interface ConsumerOptions<K = Uint8Array, V = Uint8Array> extends ConsumerSettingOptions, RebalanceHandlers {
   /** The topics to subscribe to: typed topics, names or a pattern. */
   readonly topics?: TopicSelection | undefined
   /** The key deserializer for topics given by name or pattern. Defaults to raw bytes. */

@@ -1,12 +1,12 @@
 import type { Logger } from '@ottla/platform'
 import { isWithoutEffect } from '../config/client-settings.ts'
-import { type ConfigOf, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
+import { type ConfigOf, parseSettings } from '../config/parse-settings.ts'
 import { producerSettings } from '../config/producer-settings.ts'
 import { ClientError } from '../errors.ts'
+import type { ProducerSettingOptions } from '../generated/options.ts'
 import { isPartitioner } from './partitioner.ts'
 
 export type ProducerConfig = ConfigOf<typeof producerSettings>
-export type ProducerSettingOptions = OptionsOf<typeof producerSettings>
 
 /** A broker remembers five batches per producer, so it could not detect duplicates with more in flight. */
 const IDEMPOTENT_IN_FLIGHT_MAX = 5

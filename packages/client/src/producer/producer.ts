@@ -5,6 +5,7 @@ import type { Cluster } from '../cluster.ts'
 import { warnOfCloseOptions, warnOfUnknownOptions } from '../config/unknown-options.ts'
 import { checkOffsets } from '../consumer/offsets/check-offsets.ts'
 import { ClientError } from '../errors.ts'
+import type { ProducerSettingOptions } from '../generated/options.ts'
 import type { Topic } from '../serde/topic.ts'
 import { Accumulator } from './batching/accumulator.ts'
 import { NO_IDENTITY, ProducerIdentity } from './identity.ts'
@@ -14,12 +15,7 @@ import type { OpenSend } from './open-send.ts'
 import { PartialSendError } from './partial-send-error.ts'
 import { isPartitioner, type Partitioner } from './partitioner.ts'
 import type { ProducedBatch, ProducedRecord } from './produced-record.ts'
-import {
-  type ProducerConfig,
-  type ProducerSettingOptions,
-  parseProducerOptions,
-  warnOfIneffectiveOptions,
-} from './producer-config.ts'
+import { type ProducerConfig, parseProducerOptions, warnOfIneffectiveOptions } from './producer-config.ts'
 import type { RecordToSend } from './queued-send.ts'
 import { warnOfMisspeltFields } from './record-fields.ts'
 import { Sender } from './sender.ts'
