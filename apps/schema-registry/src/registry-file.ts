@@ -73,6 +73,6 @@ function listenerOf(listeners: string | undefined, path: string | undefined): st
   const [, address = ''] = /^https?:\/\/([^,\s]+)$/.exec(listeners.trim()) ?? []
   if (parseListenAddress(address) !== undefined) return address
   throw new UsageError(
-    `${path === undefined ? '' : `${path}: `}listeners=${listeners} is not one address such as http://0.0.0.0:8081`,
+    `${path === undefined ? '' : `${path}: `}listeners=${listeners} is not one address such as http://0.0.0.0:8081${listeners.includes(',') ? '; the registry has one listener, so keep only the one that clients use' : ''}`,
   )
 }
