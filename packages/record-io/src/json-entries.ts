@@ -5,6 +5,7 @@ import { isBlank } from './input-lines.ts'
 import { recordOfJson, requireObject } from './json-record.ts'
 import { isExport, keyIndexOf, keyOfJson, type RowOptions } from './row-records.ts'
 import { UsageError } from './user-errors.ts'
+import { decodeUtf8 } from './utf8.ts'
 
 /**
  * Returns a function that parses each line of a JSON lines file. The first line determines whether the lines are
@@ -27,6 +28,6 @@ export function jsonLineReader(options: RowOptions): (line: Buffer) => RecordToP
     isExported ??= isExport(names, options)
     if (isExported) return recordOfJson(line)
     const key = members[keyIndexOf(names, options.keyColumn)]?.text
-    return { key: keyOfJson(key && Buffer.from(key, 'latin1').toString()), value: line }
+    return { key: keyOfJson(key && decodeUtf8(Buffer.from(key, 'latin1'))), value: line }
   }
 }

@@ -1,6 +1,7 @@
 import type { RecordToProduce } from '@ottla/client'
 import { bytesOfString, elementsOf, HalfCharacterError, type JsonMember, membersOf } from '@ottla/java-compat/raw-json'
 import { UsageError } from './user-errors.ts'
+import { decodeUtf8 } from './utf8.ts'
 
 /** Encodes a key or value from its JSON. Throws a `UsageError` if it does not match the schema. */
 export type Encode = (json: string) => Uint8Array
@@ -49,7 +50,7 @@ export function recordOfJson(line: Buffer, encoders: Encoders = {}): RecordToPro
 
 /** Encodes a key or value with a schema. The encoder gets the exact JSON text, including a string's quotes. */
 function encoded(text: string | undefined, encode: Encode): Uint8Array | null {
-  return isGiven(text) ? encode(Buffer.from(text, 'latin1').toString()) : null
+  return isGiven(text) ? encode(decodeUtf8(Buffer.from(text, 'latin1'))) : null
 }
 
 const allFields = ['value', 'valueBase64', 'key', 'keyBase64', 'headers', 'partition', 'timestamp', 'control'] as const

@@ -30,3 +30,11 @@ it('lets command-line options override a JSON record, and puts their headers fir
   })
   expect(recordOfLine(bytes(' '), { format: 'json' })).toBeUndefined()
 })
+
+it.each([
+  ['lines', '{"name":"M\xfcller"}'],
+  ['ndjson', '{"value":{"name":"M\xfcller"}}'],
+] as const)('rejects %s in another encoding for a schema, which would replace its letters', (format, line) => {
+  const encoders = { value: (text: string) => Buffer.from(text) }
+  expect(() => recordOfLine(bytes(line), { format, encoders })).toThrow('this is not UTF-8')
+})

@@ -1,6 +1,7 @@
 import type { RecordToProduce } from '@ottla/client'
 import type { Encode, Encoders } from '@ottla/record-io'
 import { isBlank, recordOfJson } from '@ottla/record-io'
+import { decodeUtf8 } from '@ottla/record-io/internal/utf8'
 import { UsageError } from '../errors/report.ts'
 
 export interface LineOptions {
@@ -49,7 +50,7 @@ export function recordOfValue(value: Buffer, options: LineOptions, key = options
 }
 
 function encoded(text: Buffer, encode: Encode | undefined): Uint8Array {
-  return encode === undefined ? text : encode(text.toString())
+  return encode === undefined ? text : encode(decodeUtf8(text))
 }
 
 function place(partition: number | undefined): { partition?: number } {

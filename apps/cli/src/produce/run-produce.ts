@@ -31,12 +31,13 @@ export async function runProduce(topic: string, given: RunOptions): Promise<void
 async function linesOf(options: RunOptions): Promise<EntrySource> {
   let isUtf8SoFar = true
   const recordOf = (line: Buffer, number: number) => {
+    const record = recordOfLine(line, options)
     // Plain lines may hold any bytes, but JSON that is not UTF-8 is usually a mistake.
     if (options.format !== 'lines' && isUtf8SoFar && !isUtf8(line)) {
       isUtf8SoFar = false
       printNotice(`line ${number} is not UTF-8: its bytes are written as they are`)
     }
-    return recordOfLine(line, options)
+    return record
   }
   if (options.file === undefined) return { entries: (signals) => inputEntries(process.stdin, recordOf, signals) }
   const input = await openFile(options.file)
