@@ -272,6 +272,32 @@ test('a table gains an aggregate for its reader, and needs a flag once its sourc
   })
 })
 
+test('an edited filter of a table applies to the rows that it has already', async () => {
+  const declare = (filter: string) => ({
+    defaults: 'safe-v1',
+    topics: { 'edited.prices': { partitions: 1 } },
+    sql: [
+      "CREATE TABLE prices (id STRING PRIMARY KEY, cents INT) WITH (KAFKA_TOPIC='edited.prices', VALUE_FORMAT='JSON');",
+      `CREATE TABLE cheap AS SELECT * FROM prices WHERE ${filter};`,
+    ],
+  })
+  await apply(declare('cents < 10'))
+  expect((await apply(declare('cents < 5'))).out).toContain('computed again from its sources')
+})
+
+test('a plan rejects a schema whose records a stream could not read', async () => {
+  const declare = (type: string) => ({
+    topics: { parcels: { partitions: 1 } },
+    schemas: { 'parcels-value': avro('Parcel', [{ name: 'weight', type }]) },
+    sql: ["CREATE STREAM parcels WITH (KAFKA_TOPIC='parcels', VALUE_FORMAT='AVRO');"],
+  })
+  await apply(declare('int'))
+  expect(await run('apply', declare('double'), '--yes')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('`WEIGHT` DOUBLE'),
+  })
+})
+
 test('a plan reports what a rename, an edit or added partitions do to the results so far', async () => {
   const file = ({ name = 'past_a', topic = 'past_a', least = 0, sum = 'SUM(n)', partitions = 1, set = '' }) => ({
     prefixes: ['past_'],

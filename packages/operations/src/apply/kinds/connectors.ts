@@ -15,6 +15,7 @@ import {
 } from '../adapter.ts'
 import type { Declaration, DeclaredConnector } from '../declaration.ts'
 import { escapeVariables } from '../file/variables.ts'
+import { checkRename, findUnreadTables } from './connector-history.ts'
 import { askWrittenTopics, usesOfConnector } from './connector-topics.ts'
 
 type Config = DeclaredConnector['config']
@@ -86,6 +87,9 @@ export const connectors: Adapter<ConnectorsState, Work> = {
         if (from === to || field === 'name' || (field === 'defaults' && to === undefined)) continue
         differences.push(showDifference(declaration, field, from, to))
       }
+      if (current === undefined) checkRename(name, declaration, existing, findings)
+      const unread = current && findUnreadTables(current.config, config)
+      if (unread) findings.warn(at, `connector ${name}: ${unread}`)
       const isHalted = declared.state === undefined && current !== undefined && current.state !== 'running'
       warnOfLeftovers(
         findings,

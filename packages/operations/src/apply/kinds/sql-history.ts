@@ -3,7 +3,7 @@ import type { Findings, PlanOptions } from '../adapter.ts'
 import type { Declaration } from '../declaration.ts'
 import { identify } from '../sql-text.ts'
 import type { Existing } from './sql-catalog.ts'
-import type { Statement } from './sql-preview.ts'
+import type { Preview, Statement } from './sql-preview.ts'
 
 /** A renamed query looks like a new one. If it keeps its topic, it repeats the records or starts the aggregates again. */
 export function checkSharedTopic(
@@ -60,4 +60,28 @@ export function reportKeptHistory(
         `sql ${key} keeps the rows that its earlier query has computed; REBUILD TABLE computes them again`,
       )
   }
+}
+
+/** Whether a list of columns changes a type, and does not only gain columns or fields. */
+export function changesTypes({ from, to }: NonNullable<Preview['columns']>): boolean {
+  // A name belongs to its type, which could otherwise match that of a later column.
+  const fieldsOf = (text: string) => text.split(/[<>,]/).map((one) => one.trim())
+  const later = fieldsOf(to)
+  let next = 0
+  return fieldsOf(from)
+    .filter(Boolean)
+    .some((field) => {
+      next = later.indexOf(field, next) + 1
+      return next === 0
+    })
+}
+
+/** A database can fill a new column in its existing rows without an event for any of them. */
+export function warnOfUnfilledColumns({ at, key, definition, sources, preview }: Statement, findings: Findings): void {
+  const { from = '', to = '' } = preview?.columns ?? {}
+  if (!definition.startsWith('TABLE ') || sources.length > 0 || !to.startsWith(`${from}, `)) return
+  findings.warn(
+    at,
+    `sql ${key} gains ${to.slice(from.length + 2)}, which its earlier records lack. If a migration has given the existing rows a value, have the connector take a snapshot of the table`,
+  )
 }

@@ -37,6 +37,8 @@ export interface Statement extends DeclaredStatement, StatementIdentity {
   isUnforeseeable?: boolean
   /** Whether it names a topic that the plan creates or grows, which the preview only imitates. */
   hasPlannedTopic?: boolean
+  /** Whether it takes its columns from a subject to which the plan adds a version. */
+  hasPlannedSchema?: boolean
 }
 
 type Server = NonNullable<Services['sql']>
@@ -90,6 +92,7 @@ export async function previewDeclared(
     const sources = one.sources.flatMap((name) => all.get(name) ?? [])
     one.isUnforeseeable =
       one.preview?.subjects.some((name) => unforeseeable.has(name)) || sources.some((source) => source.isUnforeseeable)
+    one.hasPlannedSchema = planned.schemas.some(({ subject }) => one.preview?.subjects.includes(subject))
     one.hasPlannedTopic =
       planned.topics.some(({ name }) => one.mentions.includes(name)) || sources.some((source) => source.hasPlannedTopic)
   }

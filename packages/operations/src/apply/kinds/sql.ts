@@ -19,7 +19,7 @@ import { describeError, identify } from '../sql-text.ts'
 import { describeStoppedWriter } from './connector-topics.ts'
 import { apiOf } from './connectors.ts'
 import { type Existing, readCatalog } from './sql-catalog.ts'
-import { checkSharedTopic, reportKeptHistory } from './sql-history.ts'
+import { changesTypes, checkSharedTopic, reportKeptHistory, warnOfUnfilledColumns } from './sql-history.ts'
 import { previewDeclared, requestPreviews, type Statement } from './sql-preview.ts'
 import { rebuildTable } from './sql-rebuild.ts'
 import {
@@ -136,6 +136,7 @@ export const sql: Adapter<SqlState, Work> = {
     const outcomes = new Map<string, 'deferred' | 'failed'>()
     for (const step of steps) {
       const { key, preview, prelude, sources, isUnforeseeable, hasPlannedTopic } = step.work.statement!
+      if (preview?.topic && context.hasWriter(preview.topic)) warnOfUnfilledColumns(step.work.statement!, context)
       if (preview !== undefined && preview.problem === undefined && !isUnforeseeable) continue
       const upstream = sources.map((name) => outcomes.get(name))
       const isDeferred =
@@ -255,6 +256,11 @@ function compareStatement(statement: Statement, changed: ReadonlySet<string>, fi
       `sql ${name} keeps its columns, unlike on an empty cluster: ${preview.rebuild.loss}; REBUILD PARTIAL TABLE accepts that`,
     )
   else if (preview?.problem === undefined) return columns
+  else if (statement.hasPlannedSchema && preview.columns && changesTypes(preview.columns))
+    findings.problem(
+      at,
+      `sql ${name} could not read the records of the new schema, because its columns would have to become ${preview.columns.to}. Keep the field's type and add another field, or give the stream or table another name, and drop this one. ${describeError(preview.problem)}`,
+    )
   else if (columns.length > 0 || sources.some((source) => changed.has(source)))
     findings.warn(at, `sql ${name} keeps its columns, unlike on an empty cluster: ${describeError(preview.problem)}`)
   return []

@@ -163,7 +163,7 @@ class Previewer {
         const rehearse = (one: CommandStatement) => executor.rehearse(one, source.text, planning)
         const after =
           statement.kind === 'createAs' && old?.type === 'TABLE' && statement.type === 'TABLE'
-            ? await this.#changeTable(statement, source.text, rehearse, preview)
+            ? await this.#changeTable(statement, source.text, rehearse, preview, !hasRun)
             : await rehearse(statement)
         this.#catalog = after.catalog
         preview.topic = after.catalog.sources.get(name)?.topic
@@ -199,11 +199,13 @@ class Previewer {
     text: string,
     rehearse: (statement: CommandStatement) => Promise<Rehearsed>,
     preview: Preview,
+    isEdited: boolean,
   ): Promise<Rehearsed> {
     const { name, position } = definition
     const [replaced] = await Promise.allSettled([rehearse(definition)])
-    // A replacement leaves new columns empty in the existing rows, which the rows of other tables can fill.
-    const canFill = preview.columns && preview.sources.every((one) => this.#catalog.sources.get(one)?.type === 'TABLE')
+    // A replacement keeps the existing rows as the earlier query has computed them. Other tables can provide them again.
+    const canFill =
+      (preview.columns || isEdited) && preview.sources.every((one) => this.#catalog.sources.get(one)?.type === 'TABLE')
     if (replaced.status === 'fulfilled' && !canFill) return replaced.value
     const definitionOffset = tokenize(text, position).find(({ value }) => value === 'TABLE')!.startOffset
     const [rebuilt] = await Promise.allSettled([
