@@ -429,7 +429,9 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     const { clock } = this.#cluster
     this.#progressMs = undefined
     try {
-      if (!this.#waiter.canTakeAtOnce(clock.monotonicMs())) await this.#waiter.turn()
+      // Very short jobs end within the turn, so that one fetch carries their acknowledgements and refills their slots.
+      const mayFreeSlots = this.#run?.countFree() !== undefined && this.#run.runner.isCalling
+      if (mayFreeSlots || !this.#waiter.canTakeAtOnce(clock.monotonicMs())) await this.#waiter.turn()
       this.#waiter.throwIfFailed()
       if (!this.#member.isJoined && !this.#waiter.isOver) this.#join()
       const found = await this.#waiter.next(() => {
