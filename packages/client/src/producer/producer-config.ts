@@ -15,7 +15,7 @@ const IDEMPOTENT_IN_FLIGHT_MAX = 5
  * `others` lists the options that the producer parses itself, and `replaced` the Java settings that this client
  * replaces with its own API.
  */
-const others = ['partitioner', 'interceptors', 'failsWholeBatch', 'strictJson', 'strictSchemas']
+const others = ['partitioner', 'interceptors', 'failsWholeBatch', 'stopsPartitionAt', 'strictJson', 'strictSchemas']
 const replaced = new Set(['key.serializer', 'value.serializer', 'partitioner.class', 'interceptor.classes'])
 
 /**

@@ -36,6 +36,13 @@ export type ProducerOptions = ProducerSettingOptions & {
    * other records are sent again.
    */
   readonly failsWholeBatch?: boolean | undefined
+  /**
+   * Whether a record's error also fails all later records of its partition, so that none overtakes it. It needs
+   * idempotence, or a single request in flight.
+   *
+   * @internal
+   */
+  readonly stopsPartitionAt?: ((error: unknown) => boolean) | undefined
   /** The default for the option `strict` of the `json()` serdes with which this producer writes. */
   readonly strictJson?: boolean | undefined
   /** Whether a registry serde without its own `defaults` rejects a property that its schema lacks, or a value that fails its validator. */
@@ -127,6 +134,7 @@ export class Producer {
       ...shared,
       gate: this.#transactions,
       failsWholeBatch: options.failsWholeBatch === true,
+      stopsPartitionAt: options.stopsPartitionAt,
     })
     this.#stop = [
       onClosed,

@@ -45,6 +45,7 @@ export interface SenderOptions {
   readonly accumulator: Accumulator
   readonly gate: SendGate | undefined
   readonly failsWholeBatch: boolean
+  readonly stopsPartitionAt: ((error: unknown) => boolean) | undefined
 }
 
 interface Node {
@@ -243,6 +244,7 @@ export class Sender {
   /** Encodes and returns the batch of a partition that may be sent now, if there is one. */
   #finishNext(queue: PartitionQueue, connection: Connection, nowMs: number): QueuedBatch | undefined {
     const { accumulator, identity, gate } = this.#options
+    if (queue.stoppedBy !== undefined) for (const later of queue.clear()) this.#fail(later, queue.stoppedBy)
     const batch = queue.next(connection, nowMs, this.#isIdempotent)
     const isReady = batch !== undefined && queue.canAdopt(identity.current!) && (gate?.admits(queue) ?? true)
     return isReady && accumulator.finish(batch) !== undefined ? batch : undefined
@@ -311,9 +313,10 @@ export class Sender {
       else if (this.#isSkippable(batch, error) && batch.hasUnknownOutcome)
         this.#onError(node, batch, sequenceGap(batch.queue))
       else if (this.#isSkippable(batch, error) && batch.recordCount === 1) this.#skip(batch, error)
-      else if (this.#mayHaveValidRecords(batch, error))
-        this.#split(batch, error, errorsOfRecords(result!, batch, error))
-      else this.#onError(node, batch, error)
+      else if (!this.#mayHaveValidRecords(batch, error)) this.#onError(node, batch, error)
+      // Halving the batch writes the records before the rejected one first.
+      else if (this.#options.stopsPartitionAt?.(error)) this.#split(batch, error)
+      else this.#split(batch, error, errorsOfRecords(result!, batch, error))
     }
     this.#resume(batches)
     const isIdle = this.#inFlightCount === 0 && this.#due.size === 0
@@ -425,6 +428,9 @@ export class Sender {
   }
 
   #giveUp(batch: QueuedBatch, error: unknown): void {
+    const { queue } = batch
+    if (this.#options.stopsPartitionAt?.(error))
+      queue.stoppedBy ??= new ClientError('closed', `an earlier record of ${queue.name} has failed`, { cause: error })
     this.#fail(batch, error)
     this.#options.gate?.onBatchFailed(error)
   }

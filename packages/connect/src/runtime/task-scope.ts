@@ -197,7 +197,7 @@ export class TaskScope {
    * Creates a producer that is closed with the task. Neither the worker nor the connector can override the `fixed`
    * settings.
    */
-  producer(defaults: Properties, fixed: Properties = {}): Producer {
+  producer(defaults: Properties, fixed: ProducerOptions = {}): Producer {
     const lease = this.lease('producer', { ...NEVER_GIVE_UP, ...defaults })
     const producer = lease.client.producer({ ...lease.producer, ...fixed } as ProducerOptions)
     this.onClose(() => producer.close({ timeoutMs: 0 }))

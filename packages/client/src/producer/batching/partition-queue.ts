@@ -33,6 +33,8 @@ export class PartitionQueue {
   failureCount = 0
   /** The error that has prevented sending since the last request: no connection, no leader or no producer id. */
   obstacle: unknown
+  /** The error of all further batches, after one has failed. See the option `stopsPartitionAt`. */
+  stoppedBy: Error | undefined
   /** Whether sending is blocked while the broker's last sequence is looked up. */
   isHeld = false
   /** The number of rejected batches that are being split. Sending is blocked until all of them are replaced. */

@@ -5,7 +5,7 @@ import type { SourceRecord } from '../../record.ts'
 import type { TaskScope } from '../task-scope.ts'
 import type { Tolerance } from '../tolerance.ts'
 import { pause, within } from '../waiting.ts'
-import { BatchSender } from './batch-sender.ts'
+import { BatchSender, isSkipped } from './batch-sender.ts'
 import { commitRecords, type Delivery, isEmpty, lastOffsets, type SourceBatch } from './delivery.ts'
 
 /**
@@ -21,7 +21,9 @@ export class AtLeastOnce implements Delivery {
 
   constructor(scope: TaskScope, producerDefaults: Properties, tolerance: Tolerance<SourceRecord>) {
     this.#scope = scope
-    this.#sender = new BatchSender(scope, scope.producer(producerDefaults), producerDefaults, tolerance)
+    // A failed record is sent again after a restart, so no later one may be written before it.
+    const producer = scope.producer(producerDefaults, { stopsPartitionAt: (error) => !isSkipped(error, tolerance) })
+    this.#sender = new BatchSender(scope, producer, producerDefaults, tolerance)
   }
 
   begin(task: SourceTask): void {

@@ -94,7 +94,9 @@ export class BatchSender {
       })
       if (run.isLarge) await Promise.allSettled(sent)
     }
-    this.#reported = Promise.all([this.#reported, ...sent]).then(async () => {
+    // The earlier batch's error comes first, because it may be the cause of this one's.
+    this.#reported = this.#reported.then(async () => {
+      await Promise.all(sent)
       await onWritten({ records, places })
       this.#inFlightBytes -= sizeBytes
       counters.add('active', -count)
@@ -172,7 +174,8 @@ export class BatchSender {
       return await this.#producer.send(topic, records, { isSkippable: this.#tolerance?.isTolerant })
     } catch (error) {
       if (error instanceof PartialSendError) return error.outcomes
-      if (records.length === 1) return [{ partition: -1, error }]
+      const isFirstAtFault = records.length === 1 || (error instanceof KafkaError && !isSkipped(error, this.#tolerance))
+      if (isFirstAtFault) return [{ partition: -1, error }]
       this.#toleranceFor(topic, error)
       // The producer's error does not say which record was rejected, so send each record again separately. That may
       // duplicate some records, but only the bad ones are skipped.
@@ -182,13 +185,9 @@ export class BatchSender {
     }
   }
 
-  /**
-   * Throws unless the error can be tolerated. An outage or a closed producer is never tolerated, because the record is
-   * not at fault.
-   */
+  /** Throws unless the error can be tolerated. */
   #toleranceFor(topic: string, error: unknown, advice = () => ''): Tolerance<SourceRecord> {
-    const isFaultOfRecord = !(error instanceof KafkaError) || RECORD_ERRORS.test(error.errorName)
-    if (this.#tolerance?.isTolerant && isFaultOfRecord && recoveryOf(error) === 'abortable') return this.#tolerance
+    if (isSkipped(error, this.#tolerance)) return this.#tolerance!
     throw new ConnectError(`a record could not be written to ${topic}: ${messageOf(error)}${advice()}`, {
       cause: error,
     })
@@ -207,6 +206,12 @@ export class BatchSender {
     const origin = source === undefined ? '' : ` The record is from ${formatSourcePosition(source)}.`
     return `.${origin} ${remedy}, and restart the task.${skip}`
   }
+}
+
+/** An outage or a closed producer is never tolerated, because the record is not at fault. */
+export function isSkipped(error: unknown, tolerance: Tolerance<SourceRecord> | undefined): boolean {
+  const isFaultOfRecord = !(error instanceof KafkaError) || RECORD_ERRORS.test(error.errorName)
+  return tolerance?.isTolerant === true && isFaultOfRecord && recoveryOf(error) === 'abortable'
 }
 
 function sizeOf({ key, value, headers }: EncodedRecord): number {

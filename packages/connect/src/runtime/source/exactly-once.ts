@@ -59,7 +59,7 @@ export class ExactlyOnce implements Delivery {
         ...producerDefaults,
         'transaction.timeout.ms': String(Math.min(openMs + TRANSACTION_TIMEOUT_MS, TRANSACTION_TIMEOUT_MAX_MS)),
       },
-      { 'transactional.id': scope.spec.transactionalId, 'enable.idempotence': 'true' },
+      { 'transactional.id': scope.spec.transactionalId, 'enable.idempotence': true },
     )
     this.#sender = new BatchSender(scope, this.#producer, producerDefaults)
     const request = (outcome: Outcome) => (record?: SourceRecordInput) => {

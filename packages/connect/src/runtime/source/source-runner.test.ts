@@ -70,6 +70,30 @@ test('writes no record and stores no offset past a record that could not be writ
     expect([await offset(), await simulated.values('out')]).toEqual([undefined, ['1']])
   }))
 
+const rejections = [
+  ['its size', { value: 'x'.repeat(1_500_000) }, 'max.message.bytes'],
+  ['its timestamp', { timestamp: 9e12 }, 'imestamp'],
+] as const
+
+test.each(rejections.flatMap((rejection) => [1, 3].map((size) => [size, ...rejection] as const)))(
+  'with polls of %i, no record overtakes one that the broker rejects for %s',
+  (size, _name, rejected, cause) =>
+    simulateConnect(async (simulated) => {
+      const later = [2, 3, 4, 5, 6].map((n) => record(n, n === 3 ? rejected : {}))
+      const poll: Poll = async (count) => {
+        if (count === 1) return [record(1)]
+        // Once a batch has been acknowledged, several can be in flight.
+        if (count === 2) await simulated.world.sleep(1_000)
+        return later.splice(0, size)
+      }
+      const settings = { 'producer.override.max.request.size': '9000000', 'producer.override.linger.ms': '0' }
+      const { task, offset } = await run(simulated, poll, settings)
+      expect(task()).toMatchObject({ state: 'FAILED', trace: expect.stringContaining(cause) })
+      expect(await simulated.values('out')).toEqual(['1', '2'])
+      expect(await offset()).toBeLessThan(3)
+    }),
+)
+
 test.each([
   ['at least once', once(), {}, 7],
   ['exactly once', once(), { ...clusterSettings('g'), 'exactly.once.source.support': 'enabled' }, 7],
