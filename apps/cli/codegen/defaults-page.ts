@@ -54,11 +54,11 @@ export function defaultsPage(): string {
   const rowsOf = ([owner, tables]: [string, DefaultsTables]) =>
     listSafeNames(defaultsNames.at(-1))
       .flatMap((since) => Object.entries(tables[since] ?? {}).map(([name, entry]) => ({ since, name, ...entry })))
-      .map(({ since, name, value, risk, unless }, index) => [
+      .map(({ since, name, value, risk, unless, onlyWith }, index) => [
         index === 0 ? owner : '',
         `\`${name}\``,
         `\`${since}\``,
-        `\`${value}\`${unless ? `, unless \`${unless}\` is set` : ''}`,
+        `\`${value}\`${unless ? `, unless \`${unless}\` is set` : ''}${onlyWith ? `, if \`${onlyWith}\` is set` : ''}`,
         risk,
       ])
   const parts = [

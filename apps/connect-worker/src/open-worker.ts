@@ -42,6 +42,8 @@ export async function openInProgram<T>(
       logLevel: level === 'silent' ? undefined : level,
       taskModule: new URL('./connect-task.js', import.meta.url),
       guard,
+      // The program waits itself, so that a signal can end the wait.
+      waitForBrokerMs: 0,
       exposeMetrics: (ofWorker) => metricsText([ofWorker, ofConnectors]),
     })
   } catch (cause) {

@@ -1,3 +1,4 @@
+export type { CallContext } from '@ottla/client'
 export type { ConnectSchema, ConnectValue, Field, NumberType, SchemaOptions, SchemaType } from '@ottla/connect-data'
 export {
   ConfigError,
@@ -19,6 +20,8 @@ export {
   schemas,
   TypedNumber,
 } from '@ottla/connect-data'
+export { TransientError } from '@ottla/platform'
+export { BadRecordError } from '@ottla/platform/internal/failure-details'
 export type { DefaultsTables } from '@ottla/platform/internal/defaults'
 export type { ConfigKeyAnswer, ConfigValueAnswer } from './config/config-answer.ts'
 export { answerConfig, describeConfig } from './config/config-answer.ts'
@@ -41,6 +44,7 @@ export type {
   SinkPlugin,
   SinkReader,
   SinkTask,
+  SinkTaskDefinition,
   SourceContext,
   SourcePlugin,
   SourceTask,
@@ -49,17 +53,22 @@ export type {
   TopicPartition,
   TransactionContext,
   ValidationContext,
+  WorkerProvided,
 } from './define/connector.ts'
 export { connectorContext, sinkContext, sourceContext } from './define/context.ts'
-export type { SinkDefinition, SourceDefinition, TransformDefinition } from './define/define.ts'
+export type { SinkDefinition, SourceDefinition, TransformDefinition, TypedTransformDefinition } from './define/define.ts'
 export { defineSink, defineSource, defineTransform } from './define/define.ts'
+export type { RecordChanges, TransformResult, TransformTask } from './define/record-mapper.ts'
 export type { SettingsOf, SettingsShape } from './define/settings.ts'
 export type {
   Converter,
   ConverterPlugin,
   HeaderConverter,
+  MapperPlugin,
   Plugin,
   Predicate,
+  RecordMapper,
+  TransformContext,
   Transformation,
   TransformationPlugin,
 } from './plugin.ts'

@@ -1,3 +1,4 @@
+import type { CallContext } from '@ottla/client'
 import type { ConnectSchema, ConnectValue, SchemaAndValue } from '@ottla/connect-data'
 import type { Logger } from '@ottla/platform'
 import type { Gap } from '@ottla/platform/gaps'
@@ -61,6 +62,29 @@ export interface Transformation {
   watchLosses?(onLoss: (problem: Gap | string) => void): void
   /** Releases resources when the task stops. */
   close?(): void
+}
+
+/** The context that a worker passes to the `start` of a transform. */
+export interface TransformContext {
+  readonly connectorName: string
+  readonly logger: Logger
+  /** Aborted when the task must stop. */
+  readonly signal: AbortSignal
+}
+
+/** A transform that may wait, and that makes any number of records from one. `defineTransform` creates it from `start`. */
+export interface RecordMapper {
+  /** How many calls of `map` may run at once. */
+  readonly concurrency: number
+  /** Called once, before the first record. */
+  open(context: TransformContext): Promise<void>
+  map<R extends ConnectRecord>(record: R, call: CallContext): R[] | Promise<R[]>
+  close(): void | Promise<void>
+}
+
+/** Describes a transform that has `start`, and creates instances of it. */
+export interface MapperPlugin extends Plugin<RecordMapper>, Pick<TransformationPlugin, 'keepsTopic'> {
+  readonly kind: 'transformation'
 }
 
 /** Selects the records to which a transform applies. */

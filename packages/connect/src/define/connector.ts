@@ -1,4 +1,4 @@
-import type { Client } from '@ottla/client'
+import type { CallContext, Client } from '@ottla/client'
 import type { ConnectValue } from '@ottla/connect-data'
 import type { Logger, Platform } from '@ottla/platform'
 import type { Gap, GapListing, GapPolicy } from '@ottla/platform/gaps'
@@ -46,6 +46,10 @@ export interface TaskContext extends ConnectorContext {
   /** Shows in the task's status what it waits for, until it is called with null. A thrown error needs no such call. */
   reportWait?(reason: string | null): void
 }
+
+/** A task's context with the members that are optional only because a test may leave them out. */
+export type WorkerProvided<Context extends TaskContext> = Context &
+  Required<Pick<TaskContext, 'reportGap' | 'notes' | 'reportWait'>>
 
 /** Validation error messages, keyed by the name of the setting that each concerns. */
 export type SettingProblems = Readonly<Record<string, string | undefined>>
@@ -163,6 +167,11 @@ export interface SinkPlugin extends ConnectorPlugin {
   readonly kind: 'sink'
   /** Says which changes the sink applies, if it keeps one row for each key. */
   applies?(properties: Properties): ChangeSupport | undefined
+  /**
+   * Whether the tasks pass each bad record to `context.reportError` themselves, and say with a RetriableError when a batch can
+   * be repeated. The worker then never splits a batch, and a DataError fails the task.
+   */
+  readonly handlesFailures?: boolean
   /**
    * Whether the sink stores its positions in its target, and so has to account for every offset. Its tasks read only
    * committed records, get `context.reader`, and also get the records on which a converter or transform has failed.
@@ -352,9 +361,10 @@ export interface SinkTask<Key = ConnectValue, Value = ConnectValue> {
   /** Called when partitions are assigned to the task, and again after `close` if their offsets start again. */
   open?(partitions: readonly TopicPartition[]): void | Promise<void>
   /**
-   * Receives a batch of records, which may be empty. After a RetriableError the worker delivers the same batch again.
+   * Receives a batch of records, which may be empty. After an outage the worker delivers the same records again. After a
+   * BadRecordError or a DataError it splits the batch, to find the record and set it aside.
    */
-  put(records: readonly SinkRecord<Key, Value>[]): void | Promise<void>
+  put(records: readonly SinkRecord<Key, Value>[], call?: CallContext): void | Promise<void>
   /** Writes all buffered records. The worker then commits these offsets and does not deliver earlier records again. */
   flush?(offsets: readonly PartitionOffset[]): void | Promise<void>
   /**
@@ -371,4 +381,9 @@ export interface SinkTask<Key = ConnectValue, Value = ConnectValue> {
   close?(partitions: readonly TopicPartition[]): void | Promise<void>
   /** Called once when the task stops. Release connections, files and timers here. */
   stop?(): void | Promise<void>
+}
+
+/** The task that the `start` of `defineSink` returns. The worker always passes a `call` to its `put`. */
+export interface SinkTaskDefinition<Key = ConnectValue, Value = ConnectValue> extends SinkTask<Key, Value> {
+  put(records: readonly SinkRecord<Key, Value>[], call: CallContext): void | Promise<void>
 }

@@ -5,7 +5,7 @@ import type { Gap } from '@ottla/platform/gaps'
 import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import type { Properties } from '../config/config-def.ts'
 import { findRejectedSettings, type Original, rejectSettings, withPresentNames } from '../config/original-settings.ts'
-import type { TransformationPlugin } from '../plugin.ts'
+import type { MapperPlugin, TransformationPlugin } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
 import type {
   AlteredOffset,
@@ -18,12 +18,15 @@ import type {
   SinkContext,
   SinkPlugin,
   SinkTask,
+  SinkTaskDefinition,
   SourceContext,
   SourcePlugin,
   SourceTask,
   ValidationContext,
+  WorkerProvided,
 } from './connector.ts'
 import { connectorContext } from './context.ts'
+import { createMapper, type MapperDefinition } from './record-mapper.ts'
 import { configOf, parseSettings, propertiesOf, type SettingsOf, type SettingsShape } from './settings.ts'
 import { withOriginal } from './with-original.ts'
 
@@ -34,7 +37,8 @@ interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
   readonly aliases?: readonly string[]
   /** The task class that Java workers in the same group run for this connector. */
   readonly taskClassName?: string
-  readonly version: string
+  /** Defaults to 1.0.0. */
+  readonly version?: string
   readonly settings: Shape
   /** Other default values of its settings, which the setting `defaults` selects. */
   readonly defaults?: DefaultsTables
@@ -99,7 +103,7 @@ export interface SourceDefinition<Shape extends SettingsShape> extends Connector
   /** Whether tasks use `context.transaction`, as `transaction.boundary=connector` demands. Defaults to false. */
   definesTransactions?(settings: SettingsOf<Shape>): boolean
   /** Starts one task with its parsed settings. An error fails the task. */
-  start(settings: SettingsOf<Shape>, context: SourceContext): SourceTask | Promise<SourceTask>
+  start(settings: SettingsOf<Shape>, context: WorkerProvided<SourceContext>): SourceTask | Promise<SourceTask>
 }
 
 /** The argument of `defineSink`. */
@@ -107,8 +111,10 @@ export interface SinkDefinition<Shape extends SettingsShape, Key = ConnectValue,
   extends ConnectorDefinition<Shape, AlteredOffset> {
   /** Says which changes the sink applies, if it keeps one row for each key, so that validation can warn of the others. */
   applies?(settings: SettingsOf<Shape>): ChangeSupport | undefined
+  /** See `SinkPlugin`. */
+  readonly handlesFailures?: boolean
   /** Starts one task with its parsed settings. An error fails the task. */
-  start(settings: SettingsOf<Shape>, context: SinkContext): SinkTask<Key, Value> | Promise<SinkTask<Key, Value>>
+  start(settings: SettingsOf<Shape>, context: WorkerProvided<SinkContext>): SinkTaskDefinition<Key, Value> | Promise<SinkTaskDefinition<Key, Value>>
 }
 
 /**
@@ -145,7 +151,7 @@ export function defineSource<Shape extends SettingsShape>(definition: SourceDefi
   const plugin: SourcePlugin = {
     ...base,
     kind: 'source',
-    startTask: async (properties, context) => start(parse(properties), context),
+    startTask: async (properties, context) => start(parse(properties), context as WorkerProvided<SourceContext>),
     supportsExactlyOnce: (properties) => supportsExactlyOnce?.(parse(properties)) ?? false,
     listTopics: (properties) => definition.listTopics?.(parse(properties)),
     definesTransactions: (properties) => definesTransactions?.(parse(properties)) ?? false,
@@ -178,20 +184,21 @@ export function defineSource<Shape extends SettingsShape>(definition: SourceDefi
 export function defineSink<Shape extends SettingsShape, Key = ConnectValue, Value = ConnectValue>(
   definition: SinkDefinition<Shape, Key, Value>,
 ): SinkPlugin {
-  const { settings, start, applies } = definition
+  const { settings, start, applies, handlesFailures } = definition
   const base = connectorOf(definition)
   const plugin: SinkPlugin = {
     ...base,
     kind: 'sink',
+    ...(handlesFailures && { handlesFailures }),
     ...(applies && { applies: (properties) => applies(parseSettings(settings, base.config, properties)) }),
     startTask: async (properties, context) =>
-      (await start(parseSettings(settings, base.config, properties), context)) as SinkTask,
+      (await start(parseSettings(settings, base.config, properties), context as WorkerProvided<SinkContext>)) as SinkTask,
   }
   return withOriginal(plugin, definition.original)
 }
 
 function connectorOf<Shape extends SettingsShape, Offset>(definition: ConnectorDefinition<Shape, Offset>) {
-  const { name: className, aliases, taskClassName, version, settings, defaults } = definition
+  const { name: className, aliases, taskClassName, version = '1.0.0', settings, defaults } = definition
   const { validate, needs, warnings, tasks, watch, alterOffsets } = definition
   const config = configOf(settings)
   const parse = (properties: Properties) => parseSettings(settings, config, properties)
@@ -255,8 +262,39 @@ export interface TransformDefinition<Shape extends SettingsShape> {
   ): <R extends ConnectRecord>(record: R) => R | null
 }
 
+/** The argument of `defineTransform` for a transform that works on ordinary values, and may wait. */
+export interface TypedTransformDefinition<Shape extends SettingsShape, Key, Value>
+  extends Omit<TransformDefinition<Shape>, 'create'>,
+    MapperDefinition<SettingsOf<Shape>, Key, Value> {}
+
 /**
- * Defines a single message transform.
+ * Defines a transform that reads and returns ordinary values. It can be asynchronous, and can return several records. The
+ * schemas follow its results. The key and value types that it declares are not checked at run time.
+ *
+ * @example
+ * ```ts
+ * import { type ConnectRecord, defineTransform } from '@ottla/connect'
+ * import { z } from 'zod'
+ *
+ * export default defineTransform({
+ *   name: 'example.AddCustomer',
+ *   settings: { url: z.url().describe('The service that has the customers.') },
+ *   concurrency: 10,
+ *   start: ({ url }) => ({
+ *     async transform({ value }: ConnectRecord<string, { customerId: number }>, { signal }) {
+ *       const response = await fetch(`${url}/${value.customerId}`, { signal })
+ *       if (!response.ok) throw Object.assign(new Error(response.statusText), { response })
+ *       return { value: { ...value, customer: await response.json() } }
+ *     },
+ *   }),
+ * })
+ * ```
+ */
+export function defineTransform<Shape extends SettingsShape, Key = unknown, Value = unknown>(
+  definition: TypedTransformDefinition<Shape, Key, Value>,
+): MapperPlugin
+/**
+ * Defines a synchronous transform that works on Connect's own values, and sets the schemas itself.
  *
  * @example
  * ```ts
@@ -272,25 +310,35 @@ export interface TransformDefinition<Shape extends SettingsShape> {
  */
 export function defineTransform<Shape extends SettingsShape>(
   definition: TransformDefinition<Shape>,
-): TransformationPlugin & { readonly kind: 'transformation' } {
-  const { name: className, aliases, version, settings, original, keepsTopic, create } = definition
+): TransformationPlugin & { readonly kind: 'transformation' }
+export function defineTransform<Shape extends SettingsShape>(
+  definition: TransformDefinition<Shape> | TypedTransformDefinition<Shape, unknown, unknown>,
+): MapperPlugin | TransformationPlugin {
+  const { name: className, aliases, version, settings, original, keepsTopic } = definition
   const config = configOf(settings)
-  return {
-    kind: 'transformation',
+  const base = {
+    kind: 'transformation' as const,
     className,
     ...(aliases !== undefined && { aliases }),
     ...(version !== undefined && { version }),
     config,
     ...(original !== undefined && { original }),
     ...(keepsTopic !== undefined && { keepsTopic }),
-    create: (given, logger = silentLogger) => {
-      const properties = withPresentNames({ config, original }, given)
-      rejectSettings(findRejectedSettings({ config, original }, properties))
+  }
+  const parse = (given: Properties) => {
+    const properties = withPresentNames({ config, original }, given)
+    rejectSettings(findRejectedSettings({ config, original }, properties))
+    return parseSettings(settings, config, properties)
+  }
+  if (!('create' in definition)) return { ...base, create: (given: Properties) => createMapper(definition, parse(given)) }
+  return {
+    ...base,
+    create: (given: Properties, logger: Logger = silentLogger) => {
       let onLoss: ((problem: Gap | string) => void) | undefined
       return {
-        apply: create(parseSettings(settings, config, properties), logger, (problem) => onLoss?.(problem)),
-        watchLosses: (given) => {
-          onLoss = given
+        apply: definition.create(parse(given), logger, (problem) => onLoss?.(problem)),
+        watchLosses: (listener: typeof onLoss) => {
+          onLoss = listener
         },
       }
     },

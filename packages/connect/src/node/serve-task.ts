@@ -68,6 +68,7 @@ function remoteHost(port: MessagePort): TaskHost {
     started: notify('started'),
     usedTopic: notify('usedTopic'),
     reportWait: notify('reportWait'),
+    noteDeadLetter: notify('noteDeadLetter'),
     loggedIn: notify('loggedIn'),
     failing: notify('failing'),
     committedOffsets: notify('committedOffsets'),

@@ -1,4 +1,5 @@
 import type { Client } from '@ottla/client'
+import { PROBE_PATHS } from './results.ts'
 import { BrokerLogins, type LoginAccess } from '@ottla/http-logins'
 import { HttpError } from '@ottla/http-server'
 import { unauthorized } from '@ottla/http-server/api'
@@ -17,7 +18,7 @@ export function authenticateBrokerUsers(access: LoginAccess, clock: Clock, isByN
   })
   return async ({ method, headers: { authorization }, routeOptions }) => {
     // Health probes send no credentials, and the response reveals nothing about connectors.
-    if (routeOptions.url === '/health') return undefined
+    if (PROBE_PATHS.has(routeOptions.url)) return undefined
     const operations = await logins.verify(authorization)
     if (operations === undefined) {
       const message = 'Log in as a Kafka user, with Basic or Bearer in the Authorization header'

@@ -49,7 +49,8 @@ async function serve(call: Call, route: Route, options: MountOptions): Promise<H
   const served = options.served()
   if (served === undefined) {
     const message = 'Worker is still starting up.'
-    if (route.path === '/health') return jsonResponse(503, { status: 'starting', message })
+    if (route.path === '/live') return jsonResponse(200, LIVE)
+    if (PROBE_PATHS.has(route.path)) return jsonResponse(503, { status: 'starting', message })
     throw new HttpError(503, message)
   }
   const request = requestOf(call, served)

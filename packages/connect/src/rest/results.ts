@@ -13,7 +13,7 @@ const state = z.object({
   lag_ms: z.number().nullable().optional(),
   health: z
     .union([
-      z.object({ state: z.literal('working') }),
+      z.object({ state: z.literal('working'), deadLetters: z.object({ count: z.int(), lastMs: z.number(), lastError: text }).optional() }),
       z.object({ state: z.literal('waiting'), reason: text, sinceMs: z.number().nullable() }),
       z.object({ state: z.literal('stopped'), reason: text, remedy: text, isRequested: z.boolean().optional() }),
     ])
@@ -83,3 +83,7 @@ export const validation = z.object({
     .array(z.object({ setting: text, message: text, code: text.optional(), subject: text.optional() }))
     .optional(),
 })
+
+/** A worker that responds needs no restart: it waits for its brokers, and restarts its tasks itself. */
+export const LIVE = { status: 'healthy', message: 'Worker responds.' } as const
+export const PROBE_PATHS: ReadonlySet<unknown> = new Set(['/health', '/ready', '/live'])

@@ -34,6 +34,8 @@ export function workerRoutes({ hasAdmin, hasMetrics }: { hasAdmin: boolean; hasM
   const routes: Route[] = [
     route('GET /', 'Get the version', { result: results.worker }, identify),
     route('GET /health', 'Check health', { result: results.health }, health),
+    route('GET /ready', 'Check readiness', { result: results.health }, health),
+    route('GET /live', 'Check liveness', { result: results.health }, () => results.LIVE),
     route('GET /openapi.json', 'Get this description', { result: describedAs({ type: 'object' }) }, describe),
     ...connectorRoutes,
     ...pluginRoutes,

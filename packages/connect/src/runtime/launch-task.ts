@@ -21,6 +21,10 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
     scope.onClose(() => pipeline.close())
     pipeline.watchLosses(scope.gaps.noteLoss)
+    for (const { instance } of pipeline.mappers) {
+      scope.onClose(() => instance.close())
+      await scope.call('start', () => instance.open(scope.context))
+    }
     if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)
     else await new SinkRunner(scope, pipeline, plugin).run()
   } catch (error) {

@@ -1,13 +1,16 @@
 /** Decides whether and when a failed call is repeated, and whether and when a failed connector or task is restarted. */
-import { isRetriableError } from '@ottla/client'
+import { ClientError, isRetriableError } from '@ottla/client'
 import { ConnectError, DataError, type FailureOptions, RetriableError } from '@ottla/connect-data'
 import { AssertionError, backoffAfter, classifyFailure, type FailureClass, messageOf } from '@ottla/platform'
+import { findRetryAfterMs, isBadRecord } from '@ottla/platform/internal/failure-details'
 import { KafkaError } from '@ottla/protocol'
 import type { Properties } from '../config/config-def.ts'
+import { taskDefaults, withDefaults } from '../settings/defaults.ts'
 
 const OUTAGE_BACKOFF = { backoffMs: 100, backoffMaxMs: 10_000 }
 /** Six attempts in the first ten minutes, and then one every five minutes. */
 const LOGIN_BACKOFF = { backoffMs: 10_000, backoffMaxMs: 300_000 }
+const UNKNOWN_BACKOFF = { backoffMs: 1_000, backoffMaxMs: 60_000 }
 const PERMANENT_DELAY_MS = 60_000
 
 /**
@@ -18,8 +21,13 @@ export type LoginScope = 'connector' | 'pipeline'
 
 /** A failure as plain data, which can leave a task's thread. */
 export interface Diagnosis extends Pick<FailureOptions, 'retryDelayMs' | 'retryLimit'> {
-  /** A `final` failure is a gap, a bad record or the end of the user's retries. No setting restarts a task after it. */
-  readonly kind: FailureClass | 'final'
+  /**
+   * A `final` failure is a gap, a bad record or the end of the user's retries. No setting restarts a task after it.
+   * An `unknown` one is an error of a plug-in that says nothing about its cause.
+   */
+  readonly kind: FailureClass | 'unknown' | 'final'
+  /** The wait that the service has asked for. */
+  readonly retryAfterMs?: number
   readonly reason: string
   readonly scope: LoginScope
 }
@@ -31,6 +39,11 @@ export function finalError(message: string, cause: unknown): ConnectError {
   const error = new ConnectError(message, { cause, failureClass: 'permanent' })
   finalErrors.add(error)
   return error
+}
+
+/** Whether an error says that its record can never be processed. `DataError` is Kafka's name for that. */
+export function isBad(error: unknown): error is Error {
+  return error instanceof DataError || isBadRecord(error)
 }
 
 /** Adds the errors of Connect and of Kafka to those that `classifyFailure` knows. */
@@ -47,26 +60,47 @@ function classifyKafka(error: object): FailureClass | undefined {
   return isRetriableError(error) ? 'outage' : undefined
 }
 
-export function diagnose(error: unknown, scope: LoginScope = 'connector'): Diagnosis {
+/** @param nowMs The time since the epoch, for a `Retry-After` with a date. */
+export function diagnose(error: unknown, scope: LoginScope = 'connector', nowMs = Number.NaN): Diagnosis {
   const { retryDelayMs, retryLimit }: FailureOptions = error instanceof ConnectError ? error : {}
-  const isFinal = error instanceof DataError || finalErrors.has(error as object)
-  return { kind: isFinal ? 'final' : classify(error), reason: messageOf(error), scope, retryDelayMs, retryLimit }
+  const retryAfterMs = findRetryAfterMs(error, nowMs)
+  return { kind: findKind(error, scope), reason: messageOf(error), scope, retryDelayMs, retryLimit, retryAfterMs }
+}
+
+function findKind(error: unknown, scope: LoginScope): Diagnosis['kind'] {
+  if (isBad(error) || finalErrors.has(error as object)) return 'final'
+  const kind = classify(error)
+  const isDeliberate = [ConnectError, AssertionError, KafkaError, ClientError].some((type) => error instanceof type)
+  return kind === 'permanent' && scope === 'connector' && !isDeliberate ? 'unknown' : kind
 }
 
 /** Returns the delay after consecutive failures. A connector's own delay cannot make logins more frequent. */
-export function delayAfter({ kind, retryDelayMs }: Diagnosis, failureCount: number): number {
+export function delayAfter({ kind, retryDelayMs, retryAfterMs = 0 }: Diagnosis, failureCount: number): number {
   if (kind === 'login') return Math.max(retryDelayMs ?? 0, backoffAfter(failureCount, LOGIN_BACKOFF))
-  return retryDelayMs ?? backoffAfter(failureCount, OUTAGE_BACKOFF)
+  const backoff = kind === 'unknown' ? UNKNOWN_BACKOFF : OUTAGE_BACKOFF
+  return retryDelayMs ?? Math.max(retryAfterMs, backoffAfter(failureCount, backoff))
 }
 
 export class OutagePolicy {
+  /** Whether an unknown error counts as an outage. */
+  readonly awaitsUnknown: boolean
   readonly #connector: Properties
   readonly #restartsOn: string
 
   /** It never throws, because it also handles the failure that an invalid setting causes. */
   constructor(worker: Properties, connector: Properties) {
     this.#connector = connector
-    this.#restartsOn = (connector['task.restart.on'] ?? worker['task.restart.on'] ?? 'outage').trim().toLowerCase()
+    const given = connector['task.restart.on'] ?? worker['task.restart.on']
+    const settings = withDefaults(taskDefaults, connector, { 'task.restart.on': given })
+    this.#restartsOn = (settings['task.restart.on'] ?? 'outage').trim().toLowerCase()
+    // With `failure`, a skipped record would never reach the restart.
+    const { 'task.restart.on': ofTable } = withDefaults(taskDefaults, connector, {})
+    this.awaitsUnknown = (this.#restartsOn === 'failure' ? ofTable : this.#restartsOn) === 'unknown'
+  }
+
+  /** Whether a task waits for the end of a failure, instead of failing or setting a record aside. */
+  awaits({ kind }: Diagnosis): boolean {
+    return this.awaitsUnknown && (kind === 'outage' || kind === 'unknown')
   }
 
   /** Whether an outage outlasts the limit of a setting. That holds only for the setting's default. */
@@ -95,7 +129,8 @@ export class OutagePolicy {
     if (this.#restartsOn === 'never' || failure.kind === 'final') return undefined
     if (limit !== undefined && !this.outlasts(limit.setting)) return undefined
     const delayMs = delayAfter(failure, failureCount)
-    if (failure.kind === 'outage' || (failure.kind === 'login' && hasLoggedIn)) return { delayMs, isWaiting: true }
+    if (failure.kind === 'outage' || this.awaits(failure) || (failure.kind === 'login' && hasLoggedIn))
+      return { delayMs, isWaiting: true }
     if (this.#restartsOn !== 'failure') return undefined
     return { delayMs: Math.max(delayMs, PERMANENT_DELAY_MS), isWaiting: false }
   }

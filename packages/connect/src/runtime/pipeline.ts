@@ -10,7 +10,7 @@ import { type ConfigDef, type Properties, parseConfig } from '../config/config-d
 import { withPrefix } from '../config/properties.ts'
 import { InferredHeader } from '../converters/header/inferred-header.ts'
 import { SimpleHeaderConverter } from '../converters/header/simple-header-converter.ts'
-import type { Converter, HeaderConverter, Predicate, Transformation, TransformationPlugin } from '../plugin.ts'
+import type { Converter, HeaderConverter, Predicate, RecordMapper, Transformation } from '../plugin.ts'
 import { shortNames } from '../plugin-name.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
 import { conditionSettings } from '../settings/connector-settings.ts'
@@ -44,12 +44,15 @@ export interface EncodedRecord {
 }
 
 type Step<Instance> = Stage & { readonly instance: Instance }
-type Link = Step<Transformation> & {
+type Link<Instance = Transformation> = Step<Instance> & {
   readonly alias: string
   readonly predicate: Predicate | undefined
   readonly negate: boolean
 }
 type Later<T> = T | Promise<T>
+
+/** A transform that may wait, and the synchronous ones between it and the next such transform. */
+export type MapperStep = Link<RecordMapper> & { readonly following: Link[] }
 
 /** The settings with which Kafka's transforms name the fields that they work on. */
 const FIELD_SETTINGS = ['field', 'fields', 'spec']
@@ -65,10 +68,13 @@ export class Pipeline {
   stage: Stage
   /** Whether `decode` leaves a value of schemaless JSON to `parseValue`, unless a transform needs it. */
   defersJson = false
+  /** These run after `transform` or `decode`, each for a whole batch. */
+  readonly mappers: MapperStep[] = []
   readonly #key: Step<Converter>
   readonly #value: Step<Converter>
   readonly #headers: Step<HeaderConverter>
-  readonly #chain: readonly Link[]
+  /** The transforms before the first mapper. */
+  readonly #chain: Link[] = []
   /** The header that is being converted. */
   #headerName = ''
 
@@ -91,17 +97,25 @@ export class Pipeline {
     this.#key = step('KEY_CONVERTER', 'key.converter', plugins.converters)
     this.#value = step('VALUE_CONVERTER', 'value.converter', plugins.converters)
     this.#headers = step('HEADER_CONVERTER', 'header.converter', plugins.headerConverters)
-    this.#chain = splitList(connector.transforms).map((alias) => linkOf(plugins, connector, alias, logger))
+    for (const alias of splitList(connector.transforms)) {
+      const { instance, ...link } = linkOf(plugins, connector, alias, logger)
+      if ('apply' in instance) (this.mappers.at(-1)?.following ?? this.#chain).push({ ...link, instance })
+      else this.mappers.push({ ...link, instance, following: [] })
+    }
     this.stage = this.#key
   }
 
   get hasTransforms(): boolean {
-    return this.#chain.length > 0
+    return this.#chain.length > 0 || this.mappers.length > 0
+  }
+
+  get #links(): Link[] {
+    return [...this.#chain, ...this.mappers.flatMap(({ following }) => following)]
   }
 
   /** Passes on the gaps of all converters and transforms. */
   watchLosses(onLoss: (loss: Gap | string) => void): void {
-    for (const { instance, alias } of this.#chain) instance.watchLosses?.((loss) => onLoss(inTransform(loss, alias)))
+    for (const { instance, alias } of this.#links) instance.watchLosses?.((loss) => onLoss(inTransform(loss, alias)))
     this.watchConverters(onLoss, false)
     this.#headers.instance.watchLosses?.((loss) => onLoss(inHeader(loss, this.#headerName)), false)
   }
@@ -115,14 +129,12 @@ export class Pipeline {
     for (const { instance } of [this.#key, this.#value]) instance.watchLosses?.(listener, keepsDigits, onUndeclared)
   }
 
-  /** Applies the transform chain. Returns null if a transform drops the record. */
-  transform<R extends ConnectRecord>(record: R): R | null {
+  /** Applies synchronous transforms, by default those before the first mapper. Returns null if one drops the record. */
+  transform<R extends ConnectRecord>(record: R, chain: readonly Link[] = this.#chain): R | null {
     let changed: R | null = record
-    for (const link of this.#chain) {
+    for (const link of chain) {
       this.stage = link
-      if (link.predicate?.test(changed) === link.negate) continue
-      if (isCompact(changed) && !keepsRecords(link.className))
-        throw new DataError(`the record has many rows in the compact form. ${NEEDS_EVENTS}`)
+      if (!appliesTo(link, changed)) continue
       changed = link.instance.apply(changed)
       if (changed === null) return null
     }
@@ -159,8 +171,8 @@ export class Pipeline {
   }
 
   close(): void {
-    for (const { instance } of [this.#key, this.#value, this.#headers, ...this.#chain]) instance.close?.()
-    for (const { predicate } of this.#chain) predicate?.close?.()
+    for (const { instance } of [this.#key, this.#value, this.#headers, ...this.#links]) instance.close?.()
+    for (const { predicate } of [...this.#links, ...this.mappers]) predicate?.close?.()
   }
 
   #encodeValue(record: ConnectRecord, key: Uint8Array | null, headers: RecordHeader[]): Later<EncodedRecord> {
@@ -170,7 +182,7 @@ export class Pipeline {
   }
 
   #decodeValue(raw: ConsumedRecord, key: SchemaAndValue): Later<SinkRecord | null> {
-    const mayDefer = this.defersJson && this.#chain.length === 0 && raw.value !== null
+    const mayDefer = this.defersJson && !this.hasTransforms && raw.value !== null
     if (mayDefer && this.#value.instance.isPlainJson?.(raw.value, raw.headers))
       return this.#sinkRecord(raw, key, UNPARSED)
     const value = this.#enter(this.#value).toConnectData(raw.topic, raw.value, raw.headers)
@@ -215,6 +227,13 @@ export class Pipeline {
   }
 }
 
+export function appliesTo(link: Link<unknown>, record: ConnectRecord): boolean {
+  if (link.predicate?.test(record) === link.negate) return false
+  if (isCompact(record) && !keepsRecords(link.className))
+    throw new DataError(`the record has many rows in the compact form. ${NEEDS_EVENTS}`)
+  return true
+}
+
 /** The subject leaves out the header's name, because records choose it and each subject is stored. */
 function inHeader(loss: Gap, name: string): Gap {
   const detail = `in the header ${shorten(name, 100)}, ${loss.detail ?? 'a value was changed'}`
@@ -242,9 +261,9 @@ function inTransform(loss: Gap | string, alias: string): Gap | string {
   return { ...loss, detail: `in the transform ${alias}, ${loss.detail}` }
 }
 
-function linkOf(plugins: Plugins, connector: Properties, alias: string, logger: Logger | undefined): Link {
+function linkOf(plugins: Plugins, connector: Properties, alias: string, logger: Logger | undefined): Link<Transformation | RecordMapper> {
   const { type, predicate, negate, ...properties } = withPrefix(connector, `transforms.${alias}.`)
-  const plugin: TransformationPlugin = knownPlugin(plugins.transformations, `transforms.${alias}.type`, type)
+  const plugin = knownPlugin(plugins.transformations, `transforms.${alias}.type`, type)
   const condition = parseConfig(conditionSettings, { predicate, negate })
   const given = Object.keys(properties).map((name) => `transforms.${alias}.${name}`)
   const fields = FIELD_SETTINGS.flatMap((name) => (properties[name] ? `${name}=${properties[name]}` : []))

@@ -5,7 +5,7 @@ import { type Properties, parseConfig } from '../config/config-def.ts'
 import { withPresentNames } from '../config/original-settings.ts'
 import { converters, headerConverters } from '../converters/index.ts'
 import type { SinkPlugin, SourcePlugin } from '../define/connector.ts'
-import type { ConverterPlugin, HeaderConverter, Plugin, Predicate, Transformation } from '../plugin.ts'
+import type { ConverterPlugin, HeaderConverter, MapperPlugin, Plugin, Predicate, Transformation, TransformationPlugin } from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
 import { defaultsSetting, kindDefaults, stepDefaultsOf, withDefaults } from '../settings/defaults.ts'
 import { transformations } from '../transforms/index.ts'
@@ -19,6 +19,7 @@ export type ConnectorPlugin = SourcePlugin | SinkPlugin
 export type AnyPlugin =
   | ConnectorPlugin
   | (Plugin<Transformation> & { readonly kind?: 'transformation' })
+  | MapperPlugin
   | (Plugin<Predicate> & { readonly kind: 'predicate' })
   | (ConverterPlugin & { readonly kind: 'converter' })
   | (Plugin<HeaderConverter> & { readonly kind: 'header_converter' })
@@ -32,12 +33,16 @@ export const ALIASES_MAX = 200
 /** A worker's plug-ins, keyed by class name. A later plug-in replaces an earlier one with the same name. */
 export class Plugins {
   readonly connectors = new Map<string, ConnectorPlugin>()
-  readonly transformations = new Map<string, Plugin<Transformation>>(transformations)
+  readonly transformations = new Map<string, TransformationPlugin | MapperPlugin>(transformations)
   readonly predicates = new Map<string, Plugin<Predicate>>(predicates)
   readonly converters = new Map<string, ConverterPlugin>(converters)
   readonly headerConverters = new Map<string, Plugin<HeaderConverter>>(headerConverters)
 
   constructor(plugins: readonly AnyPlugin[]) {
+    this.add(plugins)
+  }
+
+  add(plugins: readonly AnyPlugin[]): void {
     for (const plugin of plugins) {
       if (plugin.kind === 'source' || plugin.kind === 'sink') this.connectors.set(plugin.className, plugin)
       else if (plugin.kind === 'predicate') this.predicates.set(plugin.className, plugin)

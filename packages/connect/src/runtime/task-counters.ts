@@ -1,9 +1,9 @@
 const totals = [
   ...['read', 'written', 'active', 'partitions', 'commitFailures', 'commitSkips'],
   ...['errors', 'failures', 'skipped', 'retries', 'logged', 'deadLetters', 'deadLetterFailures', 'lastErrorMs'],
-  ...['call', 'callSinceMs', 'caughtUpToMs'],
+  ...['call', 'callSinceMs', 'caughtUpToMs', 'handlerFailures'],
 ] as const
-const samples = ['batchSize', 'batchMs', 'commitMs', 'transactionSize', 'activeCount'] as const
+const samples = ['batchSize', 'batchMs', 'commitMs', 'transactionSize', 'activeCount', 'handlerMs'] as const
 
 /** The calls into plug-in code that the worker tracks. */
 export const taskCalls = ['start', 'poll', 'open', 'put', 'flush', 'close', 'stop', 'a converter or transform'] as const

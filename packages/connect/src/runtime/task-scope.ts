@@ -1,9 +1,10 @@
 import type { Producer, ProducerOptions } from '@ottla/client'
 import { isRetriableError } from '@ottla/client'
+import { type CallContext, isThenable, RunningCall } from '@ottla/client/internal/user-code'
 import { RetriableError } from '@ottla/connect-data'
 import { AssertionError, type Clock, endsWithin, type Logger, messageOf, type Platform } from '@ottla/platform'
 import { type Properties, parseConfig } from '../config/config-def.ts'
-import type { TaskContext } from '../define/connector.ts'
+import type { TaskContext, WorkerProvided } from '../define/connector.ts'
 import { parseTaskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import { NEVER_GIVE_UP } from '../storage/topic-log.ts'
@@ -28,6 +29,12 @@ const BLOCKING_WARN_MS = 2_000
 const RETRY_MS = 100
 const STORE_WAIT_MS = 1_000
 
+interface TrackedCall {
+  readonly name: TaskCall
+  readonly sinceMs: number
+  readonly context?: RunningCall
+}
+
 /** The state of one run of a task: its settings, its pause and stop signals, and the resources to close afterwards. */
 export class TaskScope {
   readonly spec: TaskSpec
@@ -37,7 +44,7 @@ export class TaskScope {
   readonly clock: Clock
   readonly clients: Clients
   readonly config: WorkerConfig
-  readonly context: TaskContext
+  readonly context: WorkerProvided<TaskContext>
   readonly signal: AbortSignal
   readonly gaps: TaskGaps
   readonly policy: OutagePolicy
@@ -48,8 +55,11 @@ export class TaskScope {
   isClosed = false
   failure: { readonly error: unknown } | undefined
   readonly #stopping = new AbortController()
+  readonly #closing = new AbortController()
   readonly #closers: (() => unknown)[] = []
   readonly #logins = new Set<LoginScope>()
+  /** The calls into plug-ins that are running, oldest first. */
+  readonly #calls: TrackedCall[] = []
   /** The error of the last failed call into the connector. */
   #connectorError: unknown
 
@@ -61,8 +71,9 @@ export class TaskScope {
     this.clock = platform.clock
     this.clients = clients
     const config = parseConfig(workerSettings, spec.worker)
-    const intervalMs = parseTaskSettings(spec.worker, spec.connector)['task.commit.interval.ms']
-    this.config = intervalMs === null ? config : { ...config, 'offset.flush.interval.ms': intervalMs }
+    const own = parseTaskSettings(spec.worker, spec.connector)
+    const intervalMs = own['task.commit.interval.ms'] ?? config['offset.flush.interval.ms']
+    this.config = { ...config, ...own, 'offset.flush.interval.ms': intervalMs }
     this.signal = this.#stopping.signal
     this.gaps = new TaskGaps(this)
     this.policy = new OutagePolicy(spec.worker, spec.connector)
@@ -83,6 +94,11 @@ export class TaskScope {
           this.gaps.afterStored(() => host.storeNote({ partition: { note_of: connectorName, name }, offset })),
       },
     }
+  }
+
+  /** Aborted when the task has ended, or its time to stop is up. */
+  get closing(): AbortSignal {
+    return this.#closing.signal
   }
 
   /** Whether an assertion has failed, so that the task's state cannot be trusted for a last commit. */
@@ -111,7 +127,7 @@ export class TaskScope {
   }
 
   diagnose(error: unknown): Diagnosis {
-    const failure = diagnose(error, error === this.#connectorError ? 'connector' : 'pipeline')
+    const failure = diagnose(error, error === this.#connectorError ? 'connector' : 'pipeline', this.clock.now())
     return this.gaps.stopError === undefined ? failure : { ...failure, kind: 'final' }
   }
 
@@ -132,8 +148,7 @@ export class TaskScope {
   /** Calls into the connector, and records the call so that the worker can report a blocked task. */
   async call<T>(name: TaskCall, work: () => T | Promise<T>): Promise<T> {
     const sinceMs = this.clock.now()
-    this.counters.set('call', taskCalls.indexOf(name))
-    this.counters.set('callSinceMs', sinceMs)
+    const call = this.#begin({ name, sinceMs })
     try {
       const result = work()
       const blockedMs = this.clock.now() - sinceMs
@@ -143,8 +158,42 @@ export class TaskScope {
       if (name !== 'a converter or transform' && !this.signal.aborted) this.#connectorError = error
       throw error
     } finally {
-      this.counters.set('callSinceMs', 0)
+      this.#end(call)
     }
+  }
+
+  /** Passes records to the user's code, with a signal, the timeout and the handler metrics. */
+  handle<T>(name: TaskCall, work: (context: CallContext) => T | PromiseLike<T>): T | Promise<T> {
+    const context = new RunningCall(this.clock, this.clock.monotonicMs())
+    const call = this.#begin({ name, sinceMs: this.clock.now(), context })
+    const end = <Result>(result: Result) => {
+      this.#end(call)
+      this.counters.record('handlerMs', this.clock.monotonicMs() - context.startMs)
+      return result
+    }
+    const fail = (error: unknown): never => {
+      this.counters.add('handlerFailures')
+      throw end(error)
+    }
+    let result: unknown
+    try {
+      result = context.limit(work(context), this.config['task.call.timeout.ms'] ?? undefined)
+    } catch (error) {
+      fail(error)
+    }
+    return isThenable(result) ? Promise.resolve(result as PromiseLike<T>).then(end, fail) : end(result as T)
+  }
+
+  /** Reports that the task retries a record instead of setting one more aside. */
+  reportBadRecordLimit(waiter: 'call' | 'converter', error: unknown): void {
+    const reason = `${this.badRecordsMax} consecutive records were set aside, so the next one is retried: ${messageOf(error)}`
+    this.waits.set(waiter, reason, 'Fix the cause. If the records really are bad, raise task.bad.records.consecutive.max')
+    this.logger.error({ error }, 'stopped at a failing record, because too many before it were set aside')
+  }
+
+  get badRecordsMax(): number {
+    const count = this.config['task.bad.records.consecutive.max']
+    return count < 0 ? Infinity : count
   }
 
   /** Runs a step whose failure, as in Kafka, is logged and does not fail the task, unless it is an assertion. */
@@ -212,6 +261,25 @@ export class TaskScope {
   async close(): Promise<void> {
     this.isClosed = true
     this.stop()
+    this.#closing.abort()
+    for (const { context } of [...this.#calls]) context?.abandon()
     for (const close of this.#closers.splice(0).reverse()) await this.attempt('close', close)
+  }
+
+  #begin(call: TrackedCall): TrackedCall {
+    if (this.#calls.push(call) === 1) this.#publishOldestCall()
+    return call
+  }
+
+  #end(call: TrackedCall): void {
+    const index = this.#calls.indexOf(call)
+    this.#calls.splice(index, 1)
+    if (index === 0) this.#publishOldestCall()
+  }
+
+  #publishOldestCall(): void {
+    const [oldest] = this.#calls
+    if (oldest !== undefined) this.counters.set('call', taskCalls.indexOf(oldest.name))
+    this.counters.set('callSinceMs', oldest?.sinceMs ?? 0)
   }
 }

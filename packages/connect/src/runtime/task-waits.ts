@@ -4,6 +4,8 @@ import type { Clock } from '@ottla/platform'
 export interface Wait {
   readonly reason: string
   readonly sinceMs: number
+  /** Set if a person may have to act. The task then counts as stopped, although it keeps trying. */
+  readonly remedy?: string | undefined
 }
 
 /** The parts of a task that can wait. If several do, the status has the reason of the first. */
@@ -28,10 +30,10 @@ export class TaskWaits {
   }
 
   /** Starts or continues a wait, or ends it if there is no reason. */
-  set(waiter: (typeof WAITERS)[number], reason: string | null | undefined): void {
+  set(waiter: (typeof WAITERS)[number], reason: string | null | undefined, remedy?: string): void {
     if (!reason && !this.#waits.delete(waiter)) return
     const nowMs = this.#clock.now()
-    if (reason) this.#waits.set(waiter, { reason, sinceMs: this.#waits.get(waiter)?.sinceMs ?? nowMs })
+    if (reason) this.#waits.set(waiter, { reason, sinceMs: this.#waits.get(waiter)?.sinceMs ?? nowMs, ...(remedy && { remedy }) })
     const [shown] = WAITERS.flatMap((one) => {
       const wait = this.#waits.get(one)
       return wait === undefined || (one === 'order' && nowMs - wait.sinceMs < ORDER_QUIET_MS) ? [] : wait

@@ -32,6 +32,7 @@ export interface TaskHost {
   started(): void
   usedTopic(topic: string): void
   reportWait(wait: Wait | null): void
+  noteDeadLetter(reason: string): void
   /** Called once in a run for each scope, when a success proves that its logins work. */
   loggedIn(scope: LoginScope): void
   /** Called before the task ends with this failure. */

@@ -1,11 +1,12 @@
 import { isTransientFailure } from '@ottla/client'
 import { ConnectError, RetriableError } from '@ottla/connect-data'
-import { AssertionError, backoffAfter, type LogFields, messageOf } from '@ottla/platform'
+import { AssertionError, backoffAfter, type LogFields, messageOf, pushAll } from '@ottla/platform'
 import { RegistryClientError } from '@ottla/serdes'
 import { parseConfig } from '../config/config-def.ts'
+import type { ConnectRecord } from '../record.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
-import { classify, delayAfter, diagnose, finalError } from './outage-policy.ts'
-import type { Pipeline, Stage } from './pipeline.ts'
+import { classify, delayAfter, diagnose, finalError, isBad } from './outage-policy.ts'
+import { appliesTo, type MapperStep, type Pipeline, type Stage } from './pipeline.ts'
 import type { TaskScope } from './task-scope.ts'
 import { pause } from './waiting.ts'
 
@@ -23,6 +24,20 @@ export interface ToleranceOptions<Item> {
   readonly onFailure?: (failure: Failure<Item>) => void
 }
 
+export interface BatchOptions<Item, Result> {
+  /** Makes a result of a failure, which is then neither skipped nor fatal. */
+  readonly substitute?: ((failure: Failure<Item>) => Result) | undefined
+  /** Whether another task has taken the item over, so that its result no longer matters. */
+  readonly isDropped?: ((item: Item) => boolean) | undefined
+}
+
+/** The work of one stage on one item, after it has failed. */
+interface Retry<Item, Result> extends BatchOptions<Item, Result> {
+  readonly item: Item
+  readonly mapper?: MapperStep
+  readonly attempt: () => Result | Promise<Result>
+}
+
 const FIRST_RETRY_MS = 300
 const INCOMPATIBLE_REMEDY =
   "If the source has changed on purpose, as by a migration, lower the subject's compatibility level with PUT /config/SUBJECT, to FORWARD or NONE, and restart the task"
@@ -36,6 +51,9 @@ export class Tolerance<Item> {
   readonly #scope: TaskScope
   readonly #options: ToleranceOptions<Item>
   readonly #config: CommonConfig
+  /** The records that each mapper has had set aside since its last success. */
+  readonly #badCounts = new Map<MapperStep, number>()
+  #retryingCount = 0
 
   constructor(scope: TaskScope, options: ToleranceOptions<Item>) {
     this.#scope = scope
@@ -45,30 +63,48 @@ export class Tolerance<Item> {
     this.isLogging = this.#config['errors.log.enable']
   }
 
-  /**
-   * Converts all items and returns one result for each, or null if it was dropped or skipped.
-   * With `substitute`, a failed item is neither skipped nor fatal.
-   */
+  /** Converts all items and returns one result for each, or null if it was dropped or skipped. */
   convertAll<Result>(
     items: readonly Item[],
-    convert: (item: Item) => Result | Promise<Result>,
-    substitute?: (failure: Failure<Item>) => Result,
+    convert: (item: Item, index: number) => Result | Promise<Result>,
+    options: BatchOptions<Item, Result> = {},
   ): Promise<(Result | null)[]> {
     return this.#scope.call('a converter or transform', async () => {
       const results: (Result | null)[] = []
       const { gaps } = this.#scope
       for (const item of items) {
         try {
-          const result = convert(item)
+          const result = convert(item, results.length)
           results.push(result instanceof Promise ? await result : result)
         } catch (error) {
-          results.push(await this.#retry(item, convert, error, substitute))
-          this.#scope.waits.set('converter', null)
+          results.push(await this.#retry({ ...options, item, attempt: () => convert(item, results.length) }, error))
         }
         if (gaps.hasLosses) gaps.reportLosses(this.#options.formatSourcePosition(item), results.at(-1) === null)
       }
       return results
     })
+  }
+
+  /**
+   * Passes the record of each item through the pipeline's mappers, and returns the records that it has become. A mapper gets
+   * the whole batch before the next step, so the other steps never overlap.
+   */
+  async mapAll<R extends ConnectRecord>(
+    items: readonly Item[],
+    records: readonly (R | null)[],
+    options: BatchOptions<Item, R[]> = {},
+  ): Promise<(R[] | null)[]> {
+    const { pipeline } = this.#options
+    let groups = records.map((record) => record && [record])
+    for (const mapper of pipeline.mappers) {
+      const mapped = await this.#runMapper(mapper, items, groups, options)
+      const follow = (record: R) => (isSubstitute(record) ? record : (pipeline.transform(record, mapper.following) ?? []))
+      groups =
+        mapper.following.length === 0
+          ? mapped
+          : await this.convertAll(items, (_item, index) => mapped[index]?.flatMap(follow) ?? [], options)
+    }
+    return groups
   }
 
   /** Handles a failed record. Returns if the record is skipped, and otherwise throws the error that fails the task. */
@@ -119,54 +155,123 @@ export class Tolerance<Item> {
     return [stage.remedy ?? [], 'To skip such records, set errors.tolerance=all'].flat()
   }
 
-  async #retry<Result>(
-    item: Item,
-    convert: (item: Item) => Result | Promise<Result>,
-    first: unknown,
-    substitute: ((failure: Failure<Item>) => Result) | undefined,
-  ): Promise<Result | null> {
-    const { clock, counters, signal, context, logger, policy, waits } = this.#scope
-    const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': delayMaxMs } = this.#config
-    const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
-    let error = first
-    for (let failureCount = 1; ; failureCount++) {
-      // A bug is not the fault of the record.
-      if (error instanceof AssertionError) throw error
-      // With `errors.tolerance=all`, an outage of a service that a converter or transform needs would make the task
-      // skip every valid record. The task therefore retries such failures without a time limit.
-      const failure = diagnose(error)
-      const isOutage =
-        this.isTolerant || substitute !== undefined
-          ? isTransientFailure(error)
-          : failure.kind === 'outage' && policy.outlasts('errors.retry.timeout')
-      const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
-      if (!(isOutage || error instanceof RetriableError) || leftMs <= 0) break
-      if (isOutage) {
-        const fields = { stage: this.#options.pipeline.stage.name, error }
-        logger.warn(fields, 'a converter or transform is unavailable; retrying the record')
-      }
-      // As in Kafka Connect, a delay above the maximum is replaced by a random one below it.
-      const delayMs = backoffAfter(failureCount, { backoffMs: FIRST_RETRY_MS, backoffMaxMs: Infinity })
-      let waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
-      if (failure.kind === 'login') waitMs = delayAfter(failure, failureCount)
-      else if (isOutage) waitMs = Math.min(delayAfter(failure, failureCount), delayMaxMs)
-      const need =
-        error instanceof Error && error.cause instanceof RegistryClientError ? 'needs the schema registry' : 'failed'
-      waits.set('converter', `${this.#options.pipeline.stage.label} ${need}: ${failure.reason}`)
-      counters.add('failures')
-      await pause(clock, Math.min(waitMs, Math.ceil(leftMs) + 1), signal)
-      // Stopping does not skip the record: the task's next run reads it again.
-      signal.throwIfAborted()
-      counters.add('retries')
-      try {
-        return await convert(item)
-      } catch (next) {
-        error = next
+  async #runMapper<R extends ConnectRecord>(
+    mapper: MapperStep,
+    items: readonly Item[],
+    groups: readonly (R[] | null)[],
+    options: BatchOptions<Item, R[]>,
+  ): Promise<(R[] | null)[]> {
+    const scope = this.#scope
+    const results = new Array<R[] | null>(items.length).fill(null)
+    const mapOne = (record: R) => {
+      if (isSubstitute(record) || !appliesTo(mapper, record)) return [record]
+      return scope.handle('a converter or transform', (call) => mapper.instance.map(record, call))
+    }
+    const mapEach = async (records: readonly R[]) => {
+      const mapped: R[] = []
+      for (const record of records) pushAll(mapped, await mapOne(record))
+      return mapped
+    }
+    const map = (group: readonly R[]) => (group.length === 1 ? mapOne(group[0]!) : mapEach(group))
+    let next = 0
+    const work = async () => {
+      while (next < items.length && !scope.signal.aborted) {
+        const index = next++
+        const [item, group] = [items[index]!, groups[index]]
+        if (!group?.length || options.isDropped?.(item)) continue
+        try {
+          const result = map(group)
+          results[index] = result instanceof Promise ? await result : result
+          this.#badCounts.delete(mapper)
+        } catch (error) {
+          results[index] = await this.#retry({ ...options, item, mapper, attempt: () => map(group) }, error)
+        }
       }
     }
-    const failure = { item, stage: this.#options.pipeline.stage, error }
-    if (substitute !== undefined) return substitute(failure)
-    this.failed(failure)
-    return null
+    const workers = Array.from({ length: Math.min(mapper.instance.concurrency, items.length) }, work)
+    // A failure stops the task, which ends the other retries. Running calls get the time to end before the mapper is closed.
+    await Promise.all(workers.map((worker) => worker.catch((error: unknown) => scope.fail(error))))
+    scope.signal.throwIfAborted()
+    return results
   }
+
+  async #retry<Result>(retry: Retry<Item, Result>, first: unknown): Promise<Result | null> {
+    const { clock, counters, signal, waits } = this.#scope
+    const { item, mapper, attempt, substitute, isDropped } = retry
+    const timeoutMs = this.#config['errors.retry.timeout']
+    const deadlineMs = timeoutMs < 0 ? Infinity : clock.monotonicMs() + timeoutMs
+    this.#retryingCount += 1
+    try {
+      for (let failureCount = 1, error = first; ; failureCount++) {
+        // A bug is not the fault of the record.
+        if (error instanceof AssertionError) throw error
+        // Neither is the error of a call that a stop has interrupted.
+        if (mapper !== undefined) signal.throwIfAborted()
+        if (isDropped?.(item)) return null
+        const failure = { item, stage: mapper ?? this.#options.pipeline.stage, error }
+        const waitMs = this.#planRetry(retry, failure, failureCount, deadlineMs)
+        if (waitMs === undefined && substitute !== undefined) return substitute(failure)
+        if (waitMs === undefined) {
+          this.failed(failure)
+          if (mapper !== undefined) this.#badCounts.set(mapper, (this.#badCounts.get(mapper) ?? 0) + 1)
+          return null
+        }
+        counters.add('failures')
+        await pause(clock, waitMs, signal)
+        // Stopping does not skip the record: the task's next run reads it again.
+        signal.throwIfAborted()
+        counters.add('retries')
+        try {
+          const result = await attempt()
+          if (mapper !== undefined) this.#badCounts.delete(mapper)
+          return result
+        } catch (next) {
+          error = next
+        }
+      }
+    } finally {
+      if (--this.#retryingCount === 0) waits.set('converter', null)
+    }
+  }
+
+  /** Reports a wait and returns its length, or returns undefined if the record has failed for good. */
+  #planRetry(
+    { mapper, substitute }: Retry<Item, unknown>,
+    { stage, error }: Failure<Item>,
+    failureCount: number,
+    deadlineMs: number,
+  ): number | undefined {
+    const { clock, context, logger, policy, waits, badRecordsMax } = this.#scope
+    const failure = diagnose(error, stage.name === 'TRANSFORMATION' ? 'connector' : 'pipeline', clock.now())
+    const isAwaited = policy.awaits(failure)
+    // With `errors.tolerance=all`, an outage of a service that a converter or transform needs would make the task
+    // skip every valid record. The task therefore retries such failures without a time limit.
+    const isOutage =
+      this.isTolerant || substitute !== undefined
+        ? isAwaited || (isTransientFailure(error) && !(mapper !== undefined && isBad(error)))
+        : (isAwaited || failure.kind === 'outage') && policy.outlasts('errors.retry.timeout')
+    const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
+    if (!(isOutage || isAwaited || error instanceof RetriableError) || leftMs <= 0) {
+      const badCount = mapper !== undefined && this.isTolerant && !substitute ? (this.#badCounts.get(mapper) ?? 0) : -1
+      if (badCount < badRecordsMax) return undefined
+      this.#scope.reportBadRecordLimit('converter', error)
+      return delayAfter(failure, failureCount)
+    }
+    if (isOutage) logger.warn({ stage: stage.name, error }, 'a converter or transform is unavailable; retrying the record')
+    const delayMaxMs = this.#config['errors.retry.delay.max.ms']
+    // As in Kafka Connect, a delay above the maximum is replaced by a random one below it.
+    const delayMs = backoffAfter(failureCount, { backoffMs: FIRST_RETRY_MS, backoffMaxMs: Infinity })
+    let waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
+    if (failure.kind === 'login') waitMs = delayAfter(failure, failureCount)
+    else if (isOutage) waitMs = Math.min(delayAfter(failure, failureCount), Math.max(delayMaxMs, failure.retryAfterMs ?? 0))
+    const need =
+      error instanceof Error && error.cause instanceof RegistryClientError ? 'needs the schema registry' : 'failed'
+    waits.set('converter', `${stage.label} ${need}: ${failure.reason}`)
+    return Math.min(waitMs, Math.ceil(leftMs) + 1)
+  }
+}
+
+/** Whether a record only stands for one that has failed, so that no transform may get it. */
+function isSubstitute(record: ConnectRecord): boolean {
+  return 'error' in record
 }

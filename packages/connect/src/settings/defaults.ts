@@ -22,13 +22,27 @@ export const taskDefaults: DefaultsTables = {
   'safe-v1': {
     'task.on.gap': { value: 'stop', risk: 'A task goes on after it has missed records or changed a value.' },
   },
+  'safe-v2': {
+    'task.restart.on': {
+      value: 'unknown',
+      risk: 'An outage whose error is unknown fails a task for good, or sets good records aside.',
+      alsoSafe: ['failure'],
+    },
+  },
 }
 
+const DEAD_LETTER_TOPIC = 'errors.deadletterqueue.topic.name'
 const tolerance = { value: 'none', risk: 'A record that fails is skipped.' }
 
 export const kindDefaults: Readonly<Record<'source' | 'sink', DefaultsTables>> = {
   source: { 'safe-v1': { 'errors.tolerance': tolerance } },
-  sink: { 'safe-v1': { 'errors.tolerance': { ...tolerance, unless: 'errors.deadletterqueue.topic.name' } } },
+  sink: {
+ 'safe-v1': { 'errors.tolerance': { ...tolerance, unless: DEAD_LETTER_TOPIC } },
+    'safe-v2': {
+      'errors.tolerance': { value: 'all', onlyWith: DEAD_LETTER_TOPIC, alsoSafe: ['none'], risk: 'A bad record stops the task.' },
+      'errors.deadletterqueue.context.headers.enable': { value: true, onlyWith: DEAD_LETTER_TOPIC, risk: 'A dead letter names neither its error nor its topic, so it cannot be replayed.' },
+    },
+  },
 }
 
 const consumer: DefaultsTables = {

@@ -35,8 +35,20 @@ export const taskSettings = {
   'task.restart.on': optional(
     'STRING',
     'outage',
-    'When the worker restarts a connector or task: after an `outage` or the rejection of a login that has worked before, after any `failure` except a gap or a bad record, or `never`.',
-    oneOf('outage', 'failure', 'never'),
+    'When the worker restarts a connector or task: after an `outage` or the rejection of a login that has worked before, also after an `unknown` error of a plug-in, after any `failure` except a gap or a bad record, or `never`.',
+    oneOf('outage', 'unknown', 'failure', 'never'),
+  ),
+  'task.call.timeout.ms': optional(
+    'INT',
+    null,
+    "The time limit for one call of a sink's `put`, or of a transform that has `start`. Exceeding it aborts the call's signal, and counts as an outage.",
+    { check: atLeast(1) },
+  ),
+  'task.bad.records.consecutive.max': optional(
+    'INT',
+    25,
+    'How many records in a row are set aside because `put`, or a transform that has `start`, throws for them. The task then retries the next one, and reports that it has stopped. -1 means no limit.',
+    { check: atLeast(-1) },
   ),
   'task.on.gap': optional(
     'STRING',
@@ -83,7 +95,7 @@ export const workerSettings = {
   ),
   defaults: defaultsSetting,
   ...taskSettings,
-  'plugin.path': optional('LIST', [], 'Directories that contain plug-ins, as npm packages or JavaScript files.'),
+  'plugin.path': optional('LIST', [], 'Directories that contain plug-ins, as npm packages, or as JavaScript or TypeScript files.'),
   'config.providers': optional('LIST', [], 'The config providers that settings may refer to.'),
   'connector.client.config.override.policy': optional(
     'STRING',

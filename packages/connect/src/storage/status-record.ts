@@ -12,7 +12,9 @@ const jobStatus = z.object({
   /** Only Ottla writes this field, and only for a task that is behind. */
   lag_ms: z.number().optional(),
   /** Only Ottla writes this field, and only while a connector or task waits. */
-  wait: z.object({ reason: z.string(), sinceMs: z.number() }).optional(),
+  wait: z.object({ reason: z.string(), sinceMs: z.number(), remedy: z.string().optional() }).optional(),
+  /** Only Ottla writes this field, and only for a task that has written dead letters since it started. */
+  dead_letters: z.object({ count: z.number(), lastMs: z.number(), lastError: z.string() }).optional(),
 })
 const topicUse = z.object({ task: z.int(), discoverTimestamp: z.number() })
 

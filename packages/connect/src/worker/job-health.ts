@@ -21,7 +21,8 @@ export function findHealth(parts: WorkerParts, job: Job, run: JobRun | undefined
     const reason = `a user has ${state.toLowerCase()} it`
     return { state: 'stopped', reason, remedy: `Run: ottla connect resume ${name}`, isRequested: true }
   }
-  if (wait !== undefined) return { state: 'waiting', ...wait }
+  if (wait?.remedy !== undefined) return { state: 'stopped', reason: wait.reason, remedy: wait.remedy }
+  if (wait !== undefined) return { state: 'waiting', reason: wait.reason, sinceMs: wait.sinceMs }
   if (run === undefined && parts.membership.leaderUrl === undefined)
     return {
       state: 'waiting',
@@ -29,7 +30,10 @@ export function findHealth(parts: WorkerParts, job: Job, run: JobRun | undefined
       sinceMs: null,
     }
   // A status with this worker's ID but without a run was left by its previous process.
-  if (state === 'RUNNING' && (run !== undefined || stored?.worker_id !== parts.workerId)) return { state: 'working' }
+  if (state === 'RUNNING' && (run !== undefined || stored?.worker_id !== parts.workerId)) {
+    const deadLetters = run === undefined ? stored?.dead_letters : run.deadLetters
+    return { state: 'working', ...(deadLetters && { deadLetters }) }
+  }
   const isStarting = run !== undefined || state === 'RESTARTING'
   return { state: 'waiting', reason: isStarting ? 'it is starting' : 'no worker runs it yet', sinceMs: null }
 }

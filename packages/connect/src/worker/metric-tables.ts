@@ -124,7 +124,21 @@ export const taskTimeMetrics = table<JobRun>('connector-task', TASK, {
   'pause-ratio': ['The fraction of time that the task has been paused.', (run) => run.shareOf('PAUSED')],
 })
 
+/** These have the names of a consumer's handler metrics, so that one dashboard shows all of the user's code. */
+const handlerMetrics = table<TaskCounters>('consumer-handler', TASK, {
+  'duration-avg': ["The average duration in milliseconds of a call of `put` with records, or of a transform that has `start`.", average('handlerMs')],
+  'duration-max': ['The longest such call.', max('handlerMs')],
+  'duration-total': ['The sum of their durations.', (task) => task.summary('handlerMs').sum],
+  'call-total': ['Their number.', (task) => task.summary('handlerMs').count],
+  'failure-total': ['Those that have failed.', total('handlerFailures')],
+  'dead-letter-total': ['Records sent to the dead letter queue.', total('deadLetters')],
+}).map(({ definition: { kafkaName: _, ...definition }, read }) => ({
+  definition: { ...definition, name: definition.name.replace('connect_consumer_handler', 'consumer_handler_metrics') },
+  read,
+}))
+
 export const taskMetrics = [
+  ...handlerMetrics,
   ...table<TaskCounters>('connector-task', TASK, {
     'batch-size-avg': ['The average number of records in a batch.', average('batchSize')],
     'batch-size-max': ['The number of records in the largest batch.', max('batchSize')],

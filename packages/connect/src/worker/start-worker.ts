@@ -1,4 +1,7 @@
+import { connect } from '@ottla/client'
+import { clientDefaults } from '@ottla/client/internal/defaults'
 import type { MetricRegistry, Platform } from '@ottla/platform'
+import { defaultValues, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { defaultPlatform } from '../define/context.ts'
 import type { Authenticate } from '../rest/mount-routes.ts'
 import { RestServer } from '../rest/rest-server.ts'
@@ -31,6 +34,8 @@ export interface WorkerOptions extends BaseOptions {
    * throwing an `HttpError`.
    */
   readonly authenticate?: Authenticate | undefined
+  /** How long to wait for a broker at the start. With the safe defaults there is no limit, and otherwise it is 0. */
+  readonly waitForBrokerMs?: number | undefined
   /** Formats the metrics for `GET /metrics`. Without it, that route does not exist. */
   readonly exposeMetrics?: (metrics: MetricRegistry) => Promise<string>
 }
@@ -101,6 +106,9 @@ async function start(
   if (rest !== undefined) shutdown.add('REST API', () => rest.stop())
   const url = rest?.url ?? `none://${properties['client.id'] ?? `worker-${platform.random.integer(2 ** 32)}`}`
   const workerId = url.replace(/^\w+:\/\//, '')
+  const ofTable = defaultValues(clientDefaults, parseDefaultsName(properties.defaults)).waitForBrokerMs
+  const { waitForBrokerMs = Number(ofTable ?? 0) } = options
+  if (waitForBrokerMs > 0) await (await connect({ ...base.clients.workerOptions, waitForBrokerMs })).close()
   const client = base.clients.ofWorker(properties['client.id'] ?? `connect-${workerId}`)
   shutdown.add('client', () => client.close())
   await client.metadata.refresh(await client.anyConnection(), [])

@@ -21,6 +21,8 @@ export interface OtherDefault {
   readonly alsoSafe?: readonly DefaultValue[]
   /** The entry does not apply if this setting has a value, such as a topic for dead letters. */
   readonly unless?: string
+  /** The entry applies only if this setting has a value. Otherwise that of an earlier table stays. */
+  readonly onlyWith?: string
 }
 
 /** Other defaults by setting name. A released table never changes, because stored connectors and queries name it. */
@@ -56,10 +58,10 @@ export function selectDefaults(
   name: DefaultsName | undefined,
   read?: ReadSetting,
 ): DefaultsTable {
-  const table = Object.fromEntries(listSafeNames(name).flatMap((one) => Object.entries(tables?.[one] ?? {})))
-  return Object.fromEntries(
-    Object.entries(table).filter(([, { unless }]) => !unless || normalize(read?.(unless) ?? '') === ''),
-  )
+  const isSet = (setting: string) => normalize(read?.(setting) ?? '') !== ''
+  const entries = listSafeNames(name).flatMap((one) => Object.entries(tables?.[one] ?? {}))
+  const table = Object.fromEntries(entries.filter(([, { onlyWith }]) => !onlyWith || isSet(onlyWith)))
+  return Object.fromEntries(Object.entries(table).filter(([, { unless }]) => !unless || !isSet(unless)))
 }
 
 /** Returns the values of the selected table. The caller puts the explicit settings on top of them. */

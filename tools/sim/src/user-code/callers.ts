@@ -18,6 +18,8 @@ export interface UserCode {
   handle(ids: number[], signal: AbortSignal): Promise<unknown>
   readonly onFailure: FailurePolicy
   readonly timeoutMs?: number
+  /** The time that `close` will allow, for a caller that has it as a setting. */
+  readonly closeTimeoutMs?: number
 }
 
 export interface Instance {
@@ -31,6 +33,10 @@ export interface ContractCaller {
   readonly name: string
   readonly hasBatches: boolean
   readonly keepsKeyOrder: boolean
+  /** Whether an unknown error is always an outage, so that no evidence sets its record aside. */
+  readonly awaitsUnknownErrors?: boolean
+  /** Whether a result counts only once a later step has taken it, which does not happen during a stop. */
+  readonly repeatsAfterStop?: boolean
   prepare?(client: Client): Promise<unknown>
   /** The header of a dead letter that has the error, unless it is `x-error`. */
   readonly errorHeader?: string
@@ -59,7 +65,7 @@ function consumerRun(
   }
 }
 
-async function sumOffsets(client: Client): Promise<number> {
+export async function sumOffsets(client: Client): Promise<number> {
   return (await client.admin.groups.committed('g')).reduce((sum, { offset }) => sum + offset, 0)
 }
 

@@ -3,6 +3,7 @@ import { BadRecordError, type Client, headerAsString } from '@ottla/client'
 import { describe, expect, it } from 'vitest'
 import { play, readAll, type Stage } from '../client/stage.ts'
 import { type ContractCaller, callers, idOf, type UserCode } from './callers.ts'
+import { connectCallers } from './connect-callers.ts'
 
 const MINUTE = 60_000
 const KEY_COUNT = 20
@@ -67,7 +68,7 @@ class Scene {
   }
 }
 
-describe.each(callers)('$name', (caller) => {
+describe.each([...callers, ...connectCallers])('$name', (caller) => {
   const rule = (title: string, body: (scene: Scene) => Promise<void>) =>
     it(title, () =>
       play(async (stage, client) => {
@@ -76,6 +77,8 @@ describe.each(callers)('$name', (caller) => {
         await body(new Scene(stage, client, caller))
       }),
     )
+
+  const evidenceRule: typeof rule = (title, body) => (caller.awaitsUnknownErrors ? undefined : rule(title, body))
 
   rule('waits for a recognized outage without a limit, and says so', async (scene) => {
     scene.respond = () => refused
@@ -117,7 +120,7 @@ describe.each(callers)('$name', (caller) => {
     })
   })
 
-  rule('sets no good record aside in an outage of nine minutes with an unknown error', async (scene) => {
+  evidenceRule('sets no good record aside in an outage of nine minutes with an unknown error', async (scene) => {
     scene.respond = () => new Error('HTTP 500')
     await scene.write(300)
     const instance = scene.start()
@@ -134,14 +137,14 @@ describe.each(callers)('$name', (caller) => {
     expect(instance.health().state).toBe('working')
   })
 
-  rule('sets a record with an unknown error aside once others have succeeded', async (scene) => {
+  evidenceRule('sets a record with an unknown error aside once others have succeeded', async (scene) => {
     scene.respond = (ids) => ids.includes(3) && new Error('HTTP 422')
     await scene.write(60)
     scene.start()
     await scene.expectDead([3], 10_000)
   })
 
-  rule('holds a last record for ten minutes, without committing it', async (scene) => {
+  evidenceRule('holds a last record for ten minutes, without committing it', async (scene) => {
     scene.respond = (ids) => ids.includes(1) && new Error('HTTP 422')
     await scene.write(2)
     const instance = scene.start()
@@ -150,6 +153,19 @@ describe.each(callers)('$name', (caller) => {
     expect(instance.health().message).toContain('holding b-0 at offset 1')
     await scene.expectDead([1])
   })
+
+  if (caller.awaitsUnknownErrors)
+    rule('retries an unknown error slowly and without a limit, and says so', async (scene) => {
+      scene.respond = (ids) => ids.includes(3) && new Error('HTTP 500')
+      await scene.write(60)
+      const instance = scene.start()
+      await scene.sleep(15 * MINUTE)
+      expect(instance.health()).toMatchObject({ state: 'waiting', message: expect.stringContaining('HTTP 500') })
+      expect(instance.client.prometheusMetrics()).toMatch(/^kafka_consumer_handler_metrics_failure_total\S* [12]\d$/m)
+      scene.respond = () => undefined
+      await scene.expectDead([], 90_000)
+      expect(instance.health().state).toBe('working')
+    })
 
   rule('stops after 25 dead letters without a comparison, and continues by itself', async (scene) => {
     scene.respond = () => new BadRecordError('no such table')
@@ -223,7 +239,7 @@ describe.each(callers)('$name', (caller) => {
     await scene.expectDead([], 2 * MINUTE)
   })
 
-  rule('sets a record aside that alone exceeds the timeout', async (scene) => {
+  evidenceRule('sets a record aside that alone exceeds the timeout', async (scene) => {
     scene.respond = (ids) => ids.includes(3) && new Promise(() => undefined)
     await scene.write(20)
     scene.start({ timeoutMs: 1_000 })
@@ -234,11 +250,11 @@ describe.each(callers)('$name', (caller) => {
   rule('gives a running call the time of close', async (scene) => {
     scene.respond = () => scene.sleep(2 * MINUTE)
     await scene.write(1)
-    const instance = scene.start()
+    const instance = scene.start({ closeTimeoutMs: 10 * MINUTE })
     await scene.stage.until(() => scene.calls.length > 0)
     await Promise.all([instance.client.close({ timeoutMs: 10 * MINUTE }), instance.running])
     expect(scene.calls.map(({ signal }) => signal.aborted)).toEqual([false])
-    await scene.expectDead([], 0)
+    if (!caller.repeatsAfterStop) await scene.expectDead([], 0)
   })
 
   rule('aborts a running call when the time of close is up, and leaves its record', async (scene) => {

@@ -1,6 +1,6 @@
 import type { ConsumedRecord, Producer } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
-import { messageOf } from '@ottla/platform'
+import { messageOf, shorten } from '@ottla/platform'
 import { parseConfig } from '../../config/config-def.ts'
 import { sinkSettings } from '../../settings/connector-settings.ts'
 import { ensureTopic } from '../../storage/ensure-topic.ts'
@@ -9,6 +9,7 @@ import type { TaskScope } from '../task-scope.ts'
 import type { Failure } from '../tolerance.ts'
 
 const REPLICAS = 'errors.deadletterqueue.topic.replication.factor'
+const REASON_LENGTH_MAX = 1_000
 
 /** Writes a failed record to the dead letter queue. */
 export type WriteDeadLetter = (failure: Failure<ConsumedRecord>) => Promise<void>
@@ -37,6 +38,7 @@ export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter
         headers: [...headers, ...context],
         timestampMs: timestampMs < 0 ? undefined : timestampMs,
       })
+      scope.host.noteDeadLetter(shorten(redact(messageOf(failure.error), spec.secrets), REASON_LENGTH_MAX))
     } catch (cause) {
       counters.add('deadLetterFailures')
       throw new ConnectError(`a dead letter could not be written to ${name}: ${messageOf(cause)}`, { cause })

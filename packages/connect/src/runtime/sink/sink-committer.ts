@@ -20,9 +20,9 @@ export class SinkCommitter {
 
   /**
    * Returns the partitions whose offsets may be committed. If the flush fails, all records since the last flush are
-   * redelivered.
+   * redelivered, and `onFailed` is called.
    */
-  async flush(task: SinkTask, partitions: readonly SinkPartition[]): Promise<SinkPartition[]> {
+  async flush(task: SinkTask, partitions: readonly SinkPartition[], onFailed?: (error: unknown) => Promise<void>): Promise<SinkPartition[]> {
     const { counters, logger } = this.#scope
     const offsets = partitions.map((state) => ({ ...nameOf(state), offset: state.taken }))
     try {
@@ -39,6 +39,7 @@ export class SinkCommitter {
       this.#scope.waits.set('flush', `the task could not flush: ${messageOf(error)}`)
       logger.error({ error }, 'the task could not flush; its records since the last flush are put again')
       for (const state of this.#partitions.all) state.seekTo ??= state.flushed
+      await onFailed?.(error)
       return []
     }
   }

@@ -4,7 +4,7 @@ import { messageOf } from '@ottla/platform'
 import type { SinkRecord } from '../../record.ts'
 import type { Pipeline, Stage } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
-import { type Failure, Tolerance } from '../tolerance.ts'
+import { type BatchOptions, type Failure, Tolerance } from '../tolerance.ts'
 import { openDeadLetters, type WriteDeadLetter } from './dead-letters.ts'
 
 const PUT: Stage = { name: 'TASK_PUT', className: 'org.apache.kafka.connect.sink.SinkTask', label: 'The sink' }
@@ -44,32 +44,26 @@ export class SinkIntake {
     return this.#writeDeadLetter !== undefined || this.#tolerance.isLogging
   }
 
+  /** Whether a reported record would be skipped without a trace. */
+  get hidesErrors(): boolean {
+    return this.#tolerance.isTolerant && !this.canReportErrors
+  }
+
   async open(): Promise<void> {
     this.#writeDeadLetter = await openDeadLetters(this.scope)
   }
 
-  async convert(consumed: readonly ConsumedRecord[]): Promise<SinkRecord[]> {
-    const records = await this.#tolerance.convertAll(consumed, (raw) => this.decoder.decode(raw), this.substitute)
-    records.forEach((record, index) => {
-      if (record !== null) this.keepOriginal(record, consumed[index]!)
-    })
+  async convert(consumed: readonly ConsumedRecord[], isDropped?: (raw: ConsumedRecord) => boolean): Promise<SinkRecord[]> {
+    const { substitute } = this
+    const converted = await this.#convert(consumed, { substitute, isDropped })
     await this.settle()
-    return records.filter((record) => record !== null)
+    return converted
   }
 
   /** Converts records outside the task's input. A bad one is omitted, and is reported when the task reaches it. */
   async *preview(consumed: AsyncIterable<ConsumedRecord>): AsyncGenerator<SinkRecord> {
     try {
-      for await (const raw of consumed) {
-        const [record] = await this.#tolerance.convertAll(
-          [raw],
-          () => this.decoder.decode(raw),
-          () => null,
-        )
-        if (!record) continue
-        this.keepOriginal(record, raw)
-        yield record
-      }
+      for await (const raw of consumed) yield* await this.#convert([raw], { substitute: () => null })
     } catch (cause) {
       throw isRetriableError(cause) ? new RetriableError(messageOf(cause), { cause }) : cause
     }
@@ -93,6 +87,24 @@ export class SinkIntake {
 
   protected keepOriginal(record: SinkRecord, consumed: ConsumedRecord): void {
     if (this.#writeDeadLetter !== undefined) this.#originals.set(record, consumed)
+  }
+
+  async #convert(consumed: readonly ConsumedRecord[], options: BatchOptions<ConsumedRecord, SinkRecord | null>): Promise<SinkRecord[]> {
+    const decoded = await this.#tolerance.convertAll(consumed, (raw) => this.decoder.decode(raw), options)
+    const records: SinkRecord[] = []
+    const keep = (record: SinkRecord | null, index: number) => {
+      if (record === null) return
+      this.keepOriginal(record, consumed[index]!)
+      records.push(record)
+    }
+    if (this.pipeline.mappers.length === 0) decoded.forEach(keep)
+    else {
+      const { substitute: toRecord, isDropped } = options
+      const substitute = toRecord && ((failure: Failure<ConsumedRecord>) => [toRecord(failure) ?? []].flat())
+      const groups = await this.#tolerance.mapAll(consumed, decoded, { substitute, isDropped })
+      for (const [index, group] of groups.entries()) for (const record of group ?? []) keep(record, index)
+    }
+    return records
   }
 
   async #report(record: SinkRecord, error: Error): Promise<void> {

@@ -29,6 +29,8 @@ export interface SinkPartition extends TopicPartition {
   taken: number
   /** The offset up to which the task has flushed. Consumption resumes here after a failed flush. */
   flushed: number
+  /** A buffered record before this offset is bad. Until then, each `put` is flushed at once. */
+  suspectUntil?: number
   /** The offset committed to the consumer group. */
   committed: number | undefined
   /** A requested seek that has not been applied to the consumer yet. */

@@ -1,6 +1,6 @@
 import type { ConsumedRecord } from '@ottla/client'
 import { RetriableError } from '@ottla/connect-data'
-import { assert, Mutex, nextTurn } from '@ottla/platform'
+import { assert, endsWithin, Mutex, nextTurn } from '@ottla/platform'
 import type { PartitionOffset, SinkContext, SinkPlugin, SinkTask, TopicPartition } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import type { Pipeline } from '../pipeline.ts'
@@ -11,7 +11,9 @@ import type { SinkParts, SinkPositions } from './positions/sink-positions.ts'
 import { TaskPositions } from './positions/task-positions.ts'
 import { SinkCommitter } from './sink-committer.ts'
 import { SinkConsumer } from './sink-consumer.ts'
-import { type Fetched, nameOf, type SinkPartition, SinkPartitions, startingAt } from './sink-partitions.ts'
+import { type Fetched, keyOf, nameOf, type SinkPartition, SinkPartitions, startingAt } from './sink-partitions.ts'
+import { originOf, SinkWriter } from './sink-writer.ts'
+import { TaskSlot } from './task-slot.ts'
 
 /** An idle task gets an empty `put` this often. */
 const POLL_MS = 500
@@ -26,23 +28,24 @@ export class SinkRunner implements SinkParts {
   readonly scope: TaskScope
   readonly partitions = new SinkPartitions()
   input!: SinkConsumer
-  task!: SinkTask
   readonly #plugin: SinkPlugin
+  readonly #hasMappers: boolean
   readonly #positions: SinkPositions
   readonly #committer: SinkCommitter
   readonly #mutex = new Mutex()
   #order!: KeyOrder
+  #slot!: TaskSlot
+  #writer!: SinkWriter
   /** Whether the last turn has neither consumed nor released a record. */
   #isIdle = true
-  /** Records that `put` has not accepted yet. */
-  #batch: readonly SinkRecord[] = []
-  #retry: { readonly atMs: number; readonly failureCount: number } | undefined
-  #timeoutMs: number | undefined
+  /** A batch in the converters and transforms. They may wait for a service, so polls and rebalances go on meanwhile. */
+  #conversion: { readonly done: Promise<void>; readonly dropped: Set<string> } | undefined
   #commitAtMs: number
 
   constructor(scope: TaskScope, pipeline: Pipeline, plugin: SinkPlugin) {
     this.#plugin = plugin
     this.scope = scope
+    this.#hasMappers = pipeline.mappers.length > 0
     this.#positions = plugin.tracksPositions
       ? new TaskPositions(this, pipeline, plugin.parsesJson ?? false)
       : new GroupPositions(this, pipeline)
@@ -61,7 +64,10 @@ export class SinkRunner implements SinkParts {
       onLost: (partitions) => this.#rebalance(() => this.#close(partitions, 'lost')),
     })
     this.#order = new KeyOrder(scope, this.input.log, this.input.consumer)
-    this.task = await scope.call('start', () => this.#plugin.startTask(scope.spec.task, this.#context()))
+    const { partitions } = this
+    this.#slot = new TaskSlot(scope, this.#plugin, partitions, this.#context())
+    this.#writer = new SinkWriter({ scope, partitions, intake: this.#positions.intake, slot: this.#slot }, this.#plugin)
+    await this.#slot.start()
     scope.host.started()
     while (!scope.signal.aborted) {
       const consumed = await this.#poll()
@@ -70,10 +76,19 @@ export class SinkRunner implements SinkParts {
     }
     await scope.attempt('close', () =>
       this.#mutex.runExclusive(() =>
-        this.#close(this.partitions.all, scope.isClosed || scope.isBroken ? 'lost' : 'revoked'),
+        this.#close(this.partitions.all, scope.isClosed || scope.isBroken || this.#writer.isSuspect ? 'lost' : 'revoked'),
       ),
     )
     await scope.attempt('stop', () => scope.call('stop', () => this.task.stop?.()))
+    await this.#conversion?.done
+  }
+
+  get task(): SinkTask {
+    return this.#slot.task
+  }
+
+  get #isRetrying(): boolean {
+    return this.#writer.retryAtMs !== undefined
   }
 
   /** An empty batch shows that the task has caught up only if it could have had records. */
@@ -99,7 +114,7 @@ export class SinkRunner implements SinkParts {
   /** Whether queued records wait only for the fetch of other partitions. */
   get #isMerging(): boolean {
     const { all } = this.partitions
-    if (this.#retry || this.#order.obstacle || all.some(({ lost }) => lost)) return false
+    if (this.#isRetrying || this.#order.obstacle || all.some(({ lost }) => lost)) return false
     return !this.#order.hasBarrier && all.some(({ isPaused, queue }) => !isPaused && queue.length > 0)
   }
 
@@ -121,10 +136,22 @@ export class SinkRunner implements SinkParts {
     if (due.length > 0) {
       counters.add('read', due.length)
       for (const { topic, read, taken } of states) if (read > taken) host.usedTopic(topic)
-      this.#batch = await this.#positions.intake.convert(due)
-      this.partitions.addIncarnations(this.#batch)
+      this.#convert(due)
     }
     this.#positions.onBatch?.(fetched)
+  }
+
+  #convert(due: readonly ConsumedRecord[]): void {
+    const dropped = new Set<string>()
+    const convert = async () => {
+      const all = await this.#positions.intake.convert(due, (raw) => dropped.has(keyOf(raw)))
+      const records = dropped.size === 0 ? all : all.filter((record) => !dropped.has(originOf(record)))
+      if (this.#hasMappers) this.#writer.checkOffsets(records)
+      this.partitions.addIncarnations(records)
+      this.#writer.add(records)
+      this.#conversion = undefined
+    }
+    this.#conversion = { done: convert().catch((error: unknown) => this.scope.fail(error)), dropped }
   }
 
   /** Closes and opens the partitions whose offsets start again, so that the task forgets the earlier ones. */
@@ -161,7 +188,7 @@ export class SinkRunner implements SinkParts {
         this.#commitAtMs = 0
       },
       timeout: (waitMs) => {
-        this.#timeoutMs = waitMs
+        this.#writer.askedMs = waitMs
       },
     }
   }
@@ -190,12 +217,13 @@ export class SinkRunner implements SinkParts {
 
   #poll(): Promise<ConsumedRecord[]> {
     const { clock, isPaused } = this.scope
-    const retryAtMs = isPaused ? undefined : this.#retry?.atMs
+    const retryAtMs = isPaused ? undefined : this.#writer.retryAtMs
     const untilDueMs = Math.min(this.#commitAtMs, retryAtMs ?? Infinity) - clock.monotonicMs()
-    const hasWork = !this.#isIdle && this.partitions.all.some(({ queue }) => queue.length > 0)
+    const hasBatch = this.#conversion !== undefined || (!this.#writer.isEmpty && !isPaused && !this.#isRetrying)
+    const hasWork = hasBatch || (!this.#isIdle && this.partitions.all.some(({ queue }) => queue.length > 0))
     const waitMs = hasWork ? 1 : this.#order.hasBarrier ? BARRIER_POLL_MS : POLL_MS
-    const timeoutMs = Math.max(1, Math.min(waitMs, untilDueMs, this.#timeoutMs ?? Infinity))
-    this.#timeoutMs = undefined
+    const timeoutMs = Math.max(1, Math.min(waitMs, untilDueMs, this.#writer.askedMs ?? Infinity))
+    this.#writer.askedMs = undefined
     this.#applyPauses()
     return this.input.poll(timeoutMs)
   }
@@ -204,45 +232,34 @@ export class SinkRunner implements SinkParts {
     const { clock, config, signal } = this.scope
     this.partitions.admit(consumed)
     this.#isIdle = true
-    if (this.#batch.length === 0 && this.#retry === undefined) {
+    if (this.#writer.isEmpty && !this.#isRetrying && this.#conversion === undefined) {
       await this.#restart()
       await this.#fillBatch(consumed.length > 0)
     }
+    if (this.#conversion !== undefined) await endsWithin(clock, POLL_MS, this.#conversion.done)
     await this.#applySeeks()
     const isMerging = this.#isMerging
     // An empty batch would tell the task that it has caught up.
-    const isHeld = this.#batch.length > 0 ? this.scope.isPaused : isMerging
-    if (!isHeld && !signal.aborted && clock.monotonicMs() >= (this.#retry?.atMs ?? 0)) await this.#put()
+    const isHeld = this.#writer.isEmpty ? isMerging || this.#conversion !== undefined : this.scope.isPaused
+    if (!isHeld && !signal.aborted && clock.monotonicMs() >= (this.#writer.retryAtMs ?? 0)) await this.#put()
     const wait =
       isMerging && this.#isIdle ? 'waiting for the older records of a partition that cannot be fetched' : undefined
     this.scope.waits.set('order', this.scope.isPaused ? undefined : (this.#order.obstacle ?? wait))
-    if (this.#retry === undefined && this.isAwaited) this.#commitAtMs = 0
+    if (!this.#isRetrying && this.#conversion === undefined && this.isAwaited) this.#commitAtMs = 0
     await this.#applySeeks()
     if (clock.monotonicMs() < this.#commitAtMs || signal.aborted) return
     this.#commitAtMs = clock.monotonicMs() + config['offset.flush.interval.ms']
-    void this.#committer.commit(this.input.consumer, await this.#flush(this.partitions.all))
+    const flushed = await this.#flush(this.partitions.all, (error) => this.#writer.onFlushFailed(error))
+    void this.#committer.commit(this.input.consumer, flushed)
     await this.#applySeeks()
   }
 
   async #put(): Promise<void> {
-    const { clock, counters, waits } = this.scope
-    const records = this.#batch
-    const count = records.length
+    const { clock, counters } = this.scope
     const sinceMs = clock.monotonicMs()
-    try {
-      await this.scope.call('put', () => this.task.put(records))
-    } catch (error) {
-      const failureCount = (this.#retry?.failureCount ?? 0) + 1
-      const delayMs = this.scope.planRetry('put', error, failureCount, this.#timeoutMs)
-      this.#retry = { atMs: clock.monotonicMs() + delayMs, failureCount }
-      return
-    }
-    // A task that has caught the error of a gap has not written its batch.
-    if (this.scope.gaps.stopError !== undefined) return
-    this.#batch = []
-    this.#retry = undefined
-    waits.set('call', null)
-    for (const state of this.partitions.all) state.taken = state.read
+    const records = await this.#writer.put()
+    if (records === undefined) return
+    const count = records.length
     this.#countActive()
     this.#noteProgress(records.at(-1))
     if (count === 0) return
@@ -265,9 +282,9 @@ export class SinkRunner implements SinkParts {
       throw new RetriableError(`the offset of ${wanted.topic}-${wanted.partition} could not be committed`)
   }
 
-  async #flush(partitions: readonly SinkPartition[]): Promise<SinkPartition[]> {
+  async #flush(partitions: readonly SinkPartition[], onFailed?: (error: unknown) => Promise<void>): Promise<SinkPartition[]> {
     if (partitions.length === 0) return []
-    const flushed = await this.#committer.flush(this.task, partitions)
+    const flushed = await this.#committer.flush(this.task, partitions, onFailed)
     return (await this.#positions.intake.settle()) ? flushed : []
   }
 
@@ -323,15 +340,13 @@ export class SinkRunner implements SinkParts {
   }
 
   #applyPauses(): void {
-    this.input.applyPauses(this.scope.isPaused || this.#retry !== undefined)
+    this.input.applyPauses(this.scope.isPaused || this.#isRetrying)
   }
 
   #dropFromBatch(partitions: readonly SinkPartition[]): void {
-    const dropped = new Set<SinkPartition | undefined>(partitions)
-    this.#batch = this.#batch.filter(
-      ({ originalTopic: topic, originalPartition: partition }) =>
-        !dropped.has(this.partitions.find({ topic, partition })),
-    )
+    const keys = new Set(partitions.map(keyOf))
+    for (const key of keys) this.#conversion?.dropped.add(key)
+    this.#writer.drop(keys)
   }
 
   #countActive(): void {

@@ -115,11 +115,9 @@ export class BatchSender {
     const runs: Run[] = []
     const open = new Map<string, Run>()
     let sizeBytes = 0
-    for (let index = 0; index < encoded.length; index += 1) {
-      const record = encoded[index]
-      const recordBytes = record ? sizeOf(record) : OVERHEAD_BYTES
+    const add = (record: EncodedRecord, index: number) => {
+      const recordBytes = sizeOf(record)
       sizeBytes += recordBytes
-      if (!record) continue
       // One oversized record fails a whole producer call, so send such a record separately.
       const isLarge = recordBytes > this.#requestBytesMax
       let run = isLarge ? undefined : open.get(record.topic)
@@ -131,6 +129,12 @@ export class BatchSender {
       }
       run.records.push(record)
       run.indexes.push(index)
+    }
+    for (let index = 0; index < encoded.length; index += 1) {
+      const entry = encoded[index]
+      if (!entry) sizeBytes += OVERHEAD_BYTES
+      else if (Array.isArray(entry)) for (const record of entry) add(record, index)
+      else add(entry, index)
     }
     return { runs, sizeBytes }
   }

@@ -9,8 +9,8 @@ import type { TaskScope } from '../task-scope.ts'
 export interface SourceBatch {
   readonly polled: readonly SourceRecordInput[]
   readonly records: readonly SourceRecord[]
-  /** The serialized records, with null for each record that was dropped or skipped. */
-  readonly encoded: readonly (EncodedRecord | null)[]
+  /** The serialized records, with null for each record that was dropped or skipped, and a list if it has become several. */
+  readonly encoded: readonly (EncodedRecord | EncodedRecord[] | null)[]
   /** The offsets that the task had reached after these records. */
   readonly reached: readonly PlaceOffset[]
 }

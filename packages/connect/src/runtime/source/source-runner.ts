@@ -1,12 +1,12 @@
 import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
 import { type SourceRecord, type SourceRecordInput, sourceRecord } from '../../record.ts'
-import type { Pipeline } from '../pipeline.ts'
+import type { EncodedRecord, Pipeline } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { Tolerance } from '../tolerance.ts'
 import { pause } from '../waiting.ts'
 import { AtLeastOnce } from './at-least-once.ts'
-import { type Delivery, formatSourcePosition } from './delivery.ts'
+import { type Delivery, formatSourcePosition, type SourceBatch } from './delivery.ts'
 import { ExactlyOnce } from './exactly-once.ts'
 
 /** The bounds of the exponential backoff between empty polls. */
@@ -36,6 +36,21 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
     const changed = pipeline.transform(record)
     return changed && pipeline.encode(changed)
   }
+  const encodeEach = async (group: readonly SourceRecord[]) => {
+    const encoded: EncodedRecord[] = []
+    for (const record of group) encoded.push(await pipeline.encode(record))
+    return encoded
+  }
+  const encodeAll = async (records: readonly SourceRecord[]): Promise<SourceBatch['encoded']> => {
+    if (pipeline.mappers.length === 0) return tolerance.convertAll(records, encode)
+    const changed = await tolerance.convertAll(records, (record) => pipeline.transform(record))
+    const groups = await tolerance.mapAll(records, changed)
+    return tolerance.convertAll<SourceBatch['encoded'][number]>(records, (_record, index) => {
+      const group = groups[index]
+      if (!group?.length) return null
+      return group.length === 1 ? pipeline.encode(group[0]!) : encodeEach(group)
+    })
+  }
   scope.signal.throwIfAborted()
   const task = await scope.call('start', () => plugin.startTask(spec.task, context))
   try {
@@ -43,7 +58,7 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
     delivery.begin(task)
     for await (const polled of polls(scope, task, delivery)) {
       const records = polled.map(sourceRecord)
-      const encoded = records.length === 0 ? [] : await tolerance.convertAll(records, encode)
+      const encoded = records.length === 0 ? [] : await encodeAll(records)
       await delivery.send({ polled, records, encoded, reached: task.currentOffsets?.() ?? [] })
     }
   } catch (error) {

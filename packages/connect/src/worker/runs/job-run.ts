@@ -5,7 +5,7 @@ import type { Wait } from '../../runtime/task-waits.ts'
 import { Changes, pause } from '../../runtime/waiting.ts'
 import type { TargetState } from '../../storage/config-record.ts'
 import { type Job, parseJob } from '../../storage/job.ts'
-import type { JobState } from '../../storage/status-record.ts'
+import type { JobState, JobStatus } from '../../storage/status-record.ts'
 import type { LeaderRequests } from '../leader.ts'
 import type { WorkerParts } from '../worker-parts.ts'
 
@@ -42,6 +42,7 @@ export abstract class JobRun {
   state: JobState | undefined
   trace: string | null = null
   wait: Wait | undefined
+  deadLetters: JobStatus['dead_letters']
   /** Set when this run has failed, and the worker will start another. */
   restart: Restart | undefined
   protected readonly options: RunOptions
@@ -142,7 +143,7 @@ export abstract class JobRun {
   }
 
   protected diagnose(error: unknown): Diagnosis {
-    return diagnose(error)
+    return diagnose(error, 'connector', this.options.parts.platform.clock.now())
   }
 
   protected fail(error: unknown): void {
@@ -174,7 +175,7 @@ export abstract class JobRun {
       } catch (error) {
         if (signal.aborted) return
         if (!isRetriable(error)) throw error
-        const delayMs = delayAfter(diagnose(error), failureCount)
+        const delayMs = delayAfter(diagnose(error, 'pipeline'), failureCount)
         logger.warn({ ...this.fields, step, delayMs, trace: traceOf(error, this.secrets) }, 'a step failed; retrying')
         await pause(clock, delayMs, signal)
       }

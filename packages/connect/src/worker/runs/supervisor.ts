@@ -202,6 +202,7 @@ export class Supervisor {
       version,
       ...lag,
       ...(wait && { wait }),
+      ...(run?.deadLetters && { dead_letters: run.deadLetters }),
     })
   }
 

@@ -20,6 +20,7 @@ import { contextOf, isExactlyOnce, transactionalIdOf } from '../worker-parts.ts'
 import { JobRun } from './job-run.ts'
 
 const LAG_PUBLISHED_MIN_MS = 10_000
+const DEAD_LETTERS_PUBLISHED_EVERY_MS = 10_000
 /** A task waits if one call takes this long, or if the brokers acknowledge none of its records for this long. */
 const SILENCE_MS = 20_000
 /** A restarted task that has nothing to deliver counts as working after this long without a failure. */
@@ -41,6 +42,7 @@ export class TaskRun extends JobRun {
   readonly #connector = this.options.parts.configs.state.connectors.get(this.name)
   #reportedWait: Wait | null = null
   #failure: Diagnosis | undefined
+  #publishedDeadLetters = { count: 0, timeMs: 0 }
   /** When a source last had no unacknowledged records, or got an acknowledgement. */
   #progress = { written: 0, timeMs: this.options.parts.platform.clock.now() }
 
@@ -91,6 +93,7 @@ export class TaskRun extends JobRun {
     if (!isSource || written !== this.#progress.written || this.counters.get('active') === 0)
       this.#progress = { written, timeMs: this.options.parts.platform.clock.now() }
     this.#reportStatus(this.state)
+    this.#publishDeadLetters()
   }
 
   protected override diagnose(error: unknown): Diagnosis {
@@ -149,7 +152,7 @@ export class TaskRun extends JobRun {
     if (this.stopping.signal.aborted || (state === undefined && this.options.restart !== undefined)) return
     const { config, platform } = this.options.parts
     const found = state === 'PAUSED' ? undefined : this.#findWait()
-    const wait = found && this.continueWait(found.reason, found.sinceMs)
+    const wait = found && { ...this.continueWait(found.reason, found.sinceMs), ...(found.remedy && { remedy: found.remedy }) }
     const sinceMs = this.counters.get('callSinceMs')
     const isBlocked =
       this.#reportedWait === null && sinceMs > 0 && platform.clock.now() - sinceMs >= config['task.blocked.warn.ms']
@@ -159,6 +162,15 @@ export class TaskRun extends JobRun {
       : [waiting, ...this.#gaps.describe(this.taskId)].filter(Boolean).join('; ') || null
     if (isBlocked && trace !== this.trace) platform.logger.warn(this.fields, 'a task is blocked')
     if (state !== undefined || trace !== null) this.report(state ?? 'UNASSIGNED', trace, wait)
+  }
+
+  #publishDeadLetters(): void {
+    const nowMs = this.options.parts.platform.clock.now()
+    const { count, timeMs } = this.#publishedDeadLetters
+    if (this.deadLetters === undefined || this.deadLetters.count === count || this.stopping.signal.aborted) return
+    if (nowMs - timeMs < DEAD_LETTERS_PUBLISHED_EVERY_MS) return
+    this.#publishedDeadLetters = { count: this.deadLetters.count, timeMs: nowMs }
+    this.options.onStatus()
   }
 
   #findWait(): Wait | undefined {
@@ -255,6 +267,9 @@ export class TaskRun extends JobRun {
       },
       reportWait: (wait) => {
         this.#reportedWait = wait
+      },
+      noteDeadLetter: (lastError) => {
+        this.deadLetters = { count: (this.deadLetters?.count ?? 0) + 1, lastMs: parts.platform.clock.now(), lastError }
       },
       loggedIn: (scope) => this.#noteLogin(scope),
       failing: (failure) => {

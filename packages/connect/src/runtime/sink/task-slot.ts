@@ -1,0 +1,56 @@
+import { endsWithin } from '@ottla/platform'
+import type { SinkContext, SinkPlugin, SinkTask } from '../../define/connector.ts'
+import type { TaskScope } from '../task-scope.ts'
+import { nameOf, type SinkPartitions } from './sink-partitions.ts'
+
+/** Holds a sink's task. A failed one can be replaced while its consumer stays in the group, and keeps its records. */
+export class TaskSlot {
+  task!: SinkTask
+  /** Whether a record that `put` has accepted may be unwritten, and who then says what is safe to commit. */
+  buffering: 'none' | 'flush' | 'preCommit' = 'none'
+  isRetired = false
+  readonly #scope: TaskScope
+  readonly #plugin: SinkPlugin
+  readonly #partitions: SinkPartitions
+  readonly #context: SinkContext
+  #stopping = new AbortController()
+
+  constructor(scope: TaskScope, plugin: SinkPlugin, partitions: SinkPartitions, context: SinkContext) {
+    this.#scope = scope
+    this.#plugin = plugin
+    this.#partitions = partitions
+    this.#context = context
+    scope.signal.addEventListener('abort', () => this.#stopping.abort(scope.signal.reason), { once: true })
+  }
+
+  async start(): Promise<void> {
+    const scope = this.#scope
+    this.#stopping = new AbortController()
+    if (scope.signal.aborted) this.#stopping.abort(scope.signal.reason)
+    const context = { ...this.#context, signal: this.#stopping.signal }
+    this.task = await scope.call('start', () => this.#plugin.startTask(scope.spec.task, context))
+    this.buffering = this.task.preCommit ? 'preCommit' : this.task.flush ? 'flush' : 'none'
+    this.isRetired = false
+    const { all } = this.#partitions
+    if (all.length > 0) await scope.call('open', () => this.task.open?.(all.map(nameOf)))
+  }
+
+  /** Stops the task without a flush, which ends its connections and discards its buffer. */
+  async retire(): Promise<void> {
+    this.#stopping.abort()
+    if (this.isRetired) return
+    const scope = this.#scope
+    const { task } = this
+    const { needsKeyOrder = true, identifiesByOffset = false } = task
+    this.task = { needsKeyOrder, identifiesByOffset, put: () => {} }
+    this.isRetired = true
+    const { all } = this.#partitions
+    const stop = async () => {
+      if (all.length > 0) await scope.attempt('close', () => task.close?.(all.map(nameOf)))
+      await scope.attempt('stop', () => task.stop?.())
+    }
+    if (!(await endsWithin(scope.clock, scope.config['task.shutdown.graceful.timeout.ms'], stop())))
+      scope.logger.warn({}, 'a failed task did not stop in time, and was abandoned')
+    for (const state of all) state.isPaused = false
+  }
+}
