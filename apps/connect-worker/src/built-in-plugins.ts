@@ -1,24 +1,6 @@
 import { detectingConverter } from '@ottla/connect'
 import { fileStreamSink, fileStreamSource } from '@ottla/connect/worker'
-import {
-  byLogicalTableRouter,
-  cloudEventsConverter,
-  debeziumSink,
-  extractChangedRecordState,
-  extractNewDocumentState,
-  extractNewRecordState,
-  jdbcSink,
-  jdbcSource,
-  mariadbCdc,
-  mongodbCdc,
-  mongodbSink,
-  mongodbSource,
-  mongoEventRouter,
-  mysqlCdc,
-  outboxEventRouter,
-  postgresCdc,
-  unwrapFromEnvelope,
-} from '@ottla/connect-databases'
+import { databasePlugins } from '@ottla/connect-databases/internal/plugins'
 import { mirrorConnectors } from '@ottla/connect-mirror'
 import * as connectors from '@ottla/connectors'
 import { icebergSink } from '@ottla/tables'
@@ -26,24 +8,7 @@ import { icebergSink } from '@ottla/tables'
 /** The built-in connectors and transforms. Each loads its drivers only when it runs. */
 export const builtInPlugins = [
   // Databases
-  jdbcSource,
-  jdbcSink,
-  // Both sinks have the short name JdbcSinkConnector, which selects the one that is listed first.
-  debeziumSink,
-  postgresCdc,
-  mysqlCdc,
-  mariadbCdc,
-  extractNewRecordState,
-  unwrapFromEnvelope,
-  extractChangedRecordState,
-  byLogicalTableRouter,
-  outboxEventRouter,
-  mongodbCdc,
-  mongodbSink,
-  mongodbSource,
-  extractNewDocumentState,
-  mongoEventRouter,
-  cloudEventsConverter,
+  ...databasePlugins,
   // Text files
   fileStreamSource,
   fileStreamSink,

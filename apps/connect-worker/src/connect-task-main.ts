@@ -2,4 +2,4 @@
 import { serveTask } from '@ottla/connect/worker'
 import { loadPlugins } from './load-plugins.ts'
 
-void serveTask(loadPlugins)
+void serveTask(async (worker) => (await loadPlugins(worker)).plugins)

@@ -37,7 +37,7 @@ export async function openInProgram<T>(
   })
   try {
     return await start({
-      plugins: await loadPlugins(properties, logger),
+      ...(await loadPlugins(properties, logger)),
       platform: nodePlatform({ logger, metrics: ofConnectors }),
       logLevel: level === 'silent' ? undefined : level,
       taskModule: new URL('./connect-task.js', import.meta.url),

@@ -13,6 +13,7 @@ import { withUsersFile } from './worker-properties.ts'
 
 export interface WorkerArguments extends ClusterAccess, Pick<WorkerOptions, 'mode'> {
   readonly listen?: string
+  readonly watch?: boolean
 }
 
 /** How long the process may linger after shutdown, since an abandoned task may still hold sockets or timers. */
@@ -59,7 +60,7 @@ async function create(
 }
 
 function workerProperties(
-  { bootstrapServer, listen, defaults }: WorkerArguments,
+  { bootstrapServer, listen, defaults, watch }: WorkerArguments,
   written: Properties,
   connection: Properties,
 ): Properties {
@@ -69,6 +70,7 @@ function workerProperties(
   return {
     ...withUsersFile(written, process.env),
     ...(defaults && { defaults }),
+    ...(watch && { 'plugin.watch': 'true' }),
     'bootstrap.servers': bootstrapServer ?? written['bootstrap.servers'] ?? connection['bootstrap.servers'],
     listeners: listen === undefined ? written.listeners : `${protocol}://${listen}`,
   }

@@ -1,14 +1,14 @@
 import type { AnyPlugin, RunningWorker } from '@ottla/connect/worker'
-import type { Platform } from '@ottla/platform'
+import { type Platform, splitList } from '@ottla/platform'
 import { HELPER_SETTINGS } from './helper-settings.ts'
 import { LOOPBACK } from './machine/node-settings.ts'
 import { type Settings, stringifySettings } from './options.ts'
 
 /** Options of the Connect worker that `startPlatform` starts. */
 export interface ConnectOptions {
-  /** Connectors, transforms and converters in addition to the built-in ones and the file connectors. */
+  /** Connectors, transforms and converters in addition to the file and database connectors. */
   readonly plugins?: readonly AnyPlugin[]
-  /** Worker settings. Keys and values are JSON without schemas by default. */
+  /** Worker settings, such as `plugin.path`. Keys and values are JSON without schemas by default. */
   readonly settings?: Settings
 }
 
@@ -53,8 +53,8 @@ export async function startConnect(
   { plugins = [], settings }: ConnectOptions,
   around: { readonly bootstrap: string; readonly platform: Platform; readonly registryUrl: string | undefined },
 ): Promise<TestConnect & Stoppable> {
-  const { loadConnect } = await import('./service-libraries.ts')
-  const { fileStreamSink, fileStreamSource, startWorker } = await loadConnect()
+  const { loadConnect, loadDatabasePlugins } = await import('./service-libraries.ts')
+  const [{ fileStreamSink, fileStreamSource, searchPlugins, startWorker }, { databasePlugins }] = await Promise.all([loadConnect(), loadDatabasePlugins()])
   const { bootstrap, platform, registryUrl } = around
   const converter = (part: string) => ({
     [`${part}.converter`]: 'org.apache.kafka.connect.json.JsonConverter',
@@ -69,9 +69,13 @@ export async function startConnect(
     ...converter('value'),
     ...settings,
   })
+  const locations = await searchPlugins({ paths: splitList(properties['plugin.path']), from: process.cwd() })
+  // A test should fail at the cause, and not at the connector that lacks its class.
+  for (const { path, problem } of locations)
+    if (problem !== undefined) throw new Error(`the plug-ins in ${path} cannot be loaded: ${problem}`)
   const worker: RunningWorker = await startWorker({
     platform,
-    plugins: [fileStreamSource, fileStreamSink, ...plugins],
+    plugins: [fileStreamSource, fileStreamSink, ...databasePlugins, ...locations.flatMap((location) => location.plugins), ...plugins],
     properties,
   })
   return {

@@ -8,7 +8,7 @@ const PROJECT = new URL('../../../apps/cli/src/connect-worker/scaffold/connector
  * workspace, because it is published by itself.
  *
  * @param {import('./package.mjs').Tree} tree
- * @param {{ name: string, kind: 'sink' | 'source', directory?: string }} options
+ * @param {{ name: string, kind: 'sink' | 'source' | 'transform', directory?: string }} options
  */
 export default async function generateConnector(tree, { name, kind, directory }) {
   // nx cannot load TypeScript here, and the workspace may not be built yet.

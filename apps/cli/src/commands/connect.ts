@@ -34,11 +34,11 @@ Examples:
   connect
     .command('new')
     .addOption(outputOption())
-    .description('Create an npm package with a working connector and tests, as a starting point for your own.')
+    .description('Create an npm package with a working plug-in and tests, as a starting point for your own.')
     .argument('<package>', 'the package name')
     .addOption(
-      new Option('--kind <kind>', 'a sink reads from topics; a source writes to them')
-        .choices(['sink', 'source'])
+      new Option('--kind <kind>', 'a sink reads from topics; a source writes to them; a transform changes records on the way')
+        .choices(['sink', 'source', 'transform'])
         .makeOptionMandatory(),
     )
     .option('--directory <folder>', 'the output directory; defaults to a new directory named after the package')
@@ -77,6 +77,7 @@ function workerCommand(command: Command, mode?: WorkerArguments['mode']): Comman
     .argument('<worker.properties>', "the worker's settings")
     .argument('[connector...]', 'for a standalone worker, one properties or JSON file per connector')
     .option('--listen <host:port>', 'the address of the REST API; defaults to `listeners` in the file')
+    .option('--watch', 'reload the TypeScript files in plugin.path after each edit')
     .action(async (file: string, connectors: string[], options: WorkerArguments) => {
       const { runConnectWorker } = await import('ottla-connect/run-connect-worker')
       await runConnectWorker({ ...options, mode }, file, connectors)

@@ -20,6 +20,12 @@ test('finds plug-ins in plugin.path and keyword-tagged packages in node_modules,
     'plugins/common/main.cjs': `module.exports = { one: ${plugin('Common')} }`,
     'plugins/file.mjs': `export default ${plugin('File')}`,
     'plugins/old.jar': '',
+    'plugins/name.ts': "export const name: string = 'Typed'",
+    'plugins/own.test.ts': 'throw new Error("must not be loaded")',
+    'plugins/own.ts': `import { defineSink } from '@ottla/connect'
+      import { z } from 'zod'
+      import { name } from './name.js'
+      export default defineSink({ name, settings: { url: z.url().describe('Where to write.') }, start: () => ({ put() {} }) })`,
   }
   for (const [name, text] of Object.entries(files)) {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
@@ -31,7 +37,7 @@ test('finds plug-ins in plugin.path and keyword-tagged packages in node_modules,
     from: folder,
     logger: { ...defaultPlatform().logger, error },
   })
-  expect(found.map(({ className }) => className)).toEqual(['Marked', 'Common', 'File'])
+  expect(found.map(({ className }) => className)).toEqual(['Marked', 'Common', 'File', 'Typed'])
   expect(error.mock.calls.map(([{ reason }]) => reason)).toEqual([
     'Error: broken',
     'Error: a Java plug-in cannot run in this worker',

@@ -1,20 +1,22 @@
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { basename, dirname, join, resolve } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { type Logger, pushAll } from '@ottla/platform'
+import { isModuleFile, isTypeScriptFile, UserModules } from '@ottla/platform/internal/user-modules'
 import type { AnyPlugin } from '../runtime/plugins.ts'
 
 /** Where `discoverPlugins` looks for plug-ins. */
 export interface DiscoveryOptions {
   /**
-   * The entries of `plugin.path`. Each is a package, a JavaScript file, or a directory that contains packages and
-   * files.
+   * The entries of `plugin.path`. Each is a package, a JavaScript or TypeScript file, or a directory that contains
+   * packages and files.
    */
   readonly paths: readonly string[]
   /** The `node_modules` nearest to this directory is searched for packages with the keyword `ottla-connect-plugin`. */
   readonly from?: string
   readonly logger?: Logger | undefined
+  /** Called with the path of each TypeScript file that was read, including those that others import. */
+  readonly onFile?: (path: string) => void
 }
 
 interface Manifest {
@@ -24,6 +26,7 @@ interface Manifest {
 }
 
 const KEYWORD = 'ottla-connect-plugin'
+const NO_PLUGINS = 'it exports no connector, transform or converter'
 const MODULES = 'node_modules'
 const CONDITIONS = ['.', 'node', 'import', 'require', 'default']
 
@@ -45,7 +48,7 @@ export async function discoverPlugins({ logger, ...places }: DiscoveryOptions): 
 }
 
 /** Like `discoverPlugins`, but returns the result for each location instead of logging it. */
-export async function searchPlugins({ paths, from }: Omit<DiscoveryOptions, 'logger'>): Promise<PluginLocation[]> {
+export async function searchPlugins({ paths, from, onFile }: Omit<DiscoveryOptions, 'logger'>): Promise<PluginLocation[]> {
   const outcomes: PluginLocation[] = []
   const orNote = async <T>(path: string, work: () => T[] | Promise<T[]>): Promise<T[]> => {
     try {
@@ -57,11 +60,24 @@ export async function searchPlugins({ paths, from }: Omit<DiscoveryOptions, 'log
   }
   const locations = from === undefined ? [] : await orNote(from, () => installedPlugins(nearestModules(resolve(from))))
   for (const path of paths) pushAll(locations, await orNote(path, () => locationsIn(resolve(path))))
+  const modules = new UserModules(loadToolkit)
   for (const path of new Set(locations)) {
-    const plugins = await orNote(path, () => load(path))
+    const plugins = await orNote(path, () => load(path, modules))
     if (plugins.length > 0) outcomes.push({ path, plugins })
   }
-  return outcomes
+  for (const file of modules.files) onFile?.(file)
+  // A file that a plug-in imports need not export one.
+  return outcomes.filter(({ path, problem }) => !(problem?.endsWith(NO_PLUGINS) && modules.imported.has(path)))
+}
+
+async function loadToolkit() {
+  const [sucrase, connect, zod] = await Promise.all([import('sucrase'), import('../index.ts'), import('zod')])
+  return { sucrase, provided: { '@ottla/connect': connect }, fallbacks: { zod } }
+}
+
+/** Lists the TypeScript files that an entry of `plugin.path` has now. */
+export function listTypeScriptFiles(path: string): string[] {
+  return existsSync(path) ? locationsIn(resolve(path)).filter(isTypeScriptFile) : []
 }
 
 function locationsIn(path: string): string[] {
@@ -71,7 +87,7 @@ function locationsIn(path: string): string[] {
   // plug-ins.
   if (entryOf(path) !== undefined) return [path]
   const own = childrenOf(path).filter(
-    (child) => /\.([cm]?js|jar)$/.test(child) || existsSync(join(child, 'package.json')),
+    (child) => /\.([cm]?js|jar)$/.test(child) || isModuleFile(child) || existsSync(join(child, 'package.json')),
   )
   return [...installedPlugins(join(path, MODULES)), ...own]
 }
@@ -96,14 +112,14 @@ function childrenOf(folder: string): string[] {
   return names.sort().flatMap((name) => (name.startsWith('@') ? childrenOf(join(folder, name)) : [join(folder, name)]))
 }
 
-async function load(path: string): Promise<AnyPlugin[]> {
+async function load(path: string, modules: UserModules): Promise<AnyPlugin[]> {
   if (path.endsWith('.jar')) throw new Error('a Java plug-in cannot run in this worker')
   const entry = statSync(path).isDirectory() ? entryOf(path) : path
   if (entry === undefined) throw new Error('the entry file of the package does not exist; is it built?')
-  const exported = (await import(pathToFileURL(entry).href)) as { readonly default?: object }
+  const exported = (await modules.load(entry)) as { readonly default?: object }
   // The default export of a CommonJS module holds all its exports.
   const plugins = [...Object.values(exported), ...Object.values(exported.default ?? {})].flat().filter(isPlugin)
-  if (plugins.length === 0) throw new Error('it exports no connector, transform or converter')
+  if (plugins.length === 0) throw new Error(NO_PLUGINS)
   return [...new Set(plugins)]
 }
 

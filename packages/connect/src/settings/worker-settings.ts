@@ -96,6 +96,11 @@ export const workerSettings = {
   defaults: defaultsSetting,
   ...taskSettings,
   'plugin.path': optional('LIST', [], 'Directories that contain plug-ins, as npm packages, or as JavaScript or TypeScript files.'),
+  'plugin.watch': optional(
+    'BOOLEAN',
+    false,
+    'Whether an edit of a TypeScript file in `plugin.path` loads it again, and restarts the tasks that use it. It is meant for development.',
+  ),
   'config.providers': optional('LIST', [], 'The config providers that settings may refer to.'),
   'connector.client.config.override.policy': optional(
     'STRING',

@@ -11,3 +11,4 @@ export {
   type TransformLine,
 } from './recorded-line.ts'
 export { rewriteInternalRecord, rewriteMemberBytes } from './recorded-worker.ts'
+export { runTransform } from './run-transform.ts'

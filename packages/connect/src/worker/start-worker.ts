@@ -1,8 +1,10 @@
 import { connect } from '@ottla/client'
 import { clientDefaults } from '@ottla/client/internal/defaults'
+import { ConfigError } from '@ottla/connect-data'
 import type { MetricRegistry, Platform } from '@ottla/platform'
 import { defaultValues, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { defaultPlatform } from '../define/context.ts'
+import type { PluginFiles } from '../node/plugin-files.ts'
 import type { Authenticate } from '../rest/mount-routes.ts'
 import { RestServer } from '../rest/rest-server.ts'
 import { BUILT_IN_VERSION, knownPlugin } from '../runtime/plugins.ts'
@@ -34,6 +36,8 @@ export interface WorkerOptions extends BaseOptions {
    * throwing an `HttpError`.
    */
   readonly authenticate?: Authenticate | undefined
+  /** The loaded files of `plugin.path`, which `plugin.watch` needs. */
+  readonly pluginFiles?: PluginFiles | undefined
   /** How long to wait for a broker at the start. With the safe defaults there is no limit, and otherwise it is 0. */
   readonly waitForBrokerMs?: number | undefined
   /** Formats the metrics for `GET /metrics`. Without it, that route does not exist. */
@@ -64,6 +68,8 @@ export interface RunningWorker extends AsyncDisposable {
  */
 export async function startWorker(options: WorkerOptions): Promise<RunningWorker> {
   const base = workerBase(options, options.platform ?? defaultPlatform())
+  const files = base.config['plugin.watch'] ? options.pluginFiles : null
+  if (files === undefined) throw new ConfigError('plugin.watch is true, but this worker was started without pluginFiles')
   checkConverters(base)
   const shutdown = new Shutdown(base.platform)
   const stop = () => shutdown.run()
@@ -75,6 +81,14 @@ export async function startWorker(options: WorkerOptions): Promise<RunningWorker
   try {
     const rejected = failed.then((error) => Promise.reject(error))
     const { herder, url } = await Promise.race([start(base, { ...options, shutdown, onFailed }), rejected])
+    if (files !== null) {
+      const stopping = new AbortController()
+      const watching = files.watch(base.platform.clock, stopping.signal, (plugins) => herder.supervisor.replacePlugins(plugins))
+      shutdown.add('plug-in files', () => {
+        stopping.abort()
+        return watching
+      })
+    }
     return { herder, url, failed, metrics: () => collectMetrics(herder), stop, [Symbol.asyncDispose]: stop }
   } catch (error) {
     await stop()

@@ -1,7 +1,10 @@
 import { sinkExample } from './sink-example.ts'
 import { sourceExample } from './source-example.ts'
+import { transformExample } from './transform-example.ts'
 
-export type ConnectorKind = 'sink' | 'source'
+export type ConnectorKind = 'sink' | 'source' | 'transform'
+
+const examples = { sink: sinkExample, source: sourceExample, transform: transformExample }
 
 const PACKAGE_NAME = /^(?:@[a-z\d][a-z\d._-]*\/)?([a-z][a-z\d._-]{0,99})$/
 /**
@@ -35,7 +38,7 @@ export function connectorProject(
   if (folder === undefined)
     throw new RangeError(`${JSON.stringify(packageName)} is not a valid package name, such as my-sink or @team/my-sink`)
   const className = folder.replace(/(?:^|[._-]+)([a-z\d]?)/g, (_match, letter: string) => letter.toUpperCase())
-  const { source, test, settings } = kind === 'sink' ? sinkExample(className) : sourceExample(className)
+  const { source, test, settings } = examples[kind](className)
   const converters = ['key', 'value'].map((part) => `${part}.converter=StringConverter`)
   const compilerOptions = {
     module: 'nodenext',
@@ -56,16 +59,17 @@ export function connectorProject(
       'src/index.test.ts': test,
       'connector.properties': [
         `name=${folder}`,
-        `connector.class=${className}`,
-        'defaults=safe-v1',
+        `connector.class=${kind === 'transform' ? 'FileStreamSink' : className}`,
+        'defaults=safe-v2',
         ...settings,
         ...converters,
         '',
       ].join('\n'),
-      '.gitignore': 'node_modules/\nbuild/\ndist/\n',
+      'worker.properties': 'plugin.path=src\noffset.storage.file.filename=offsets.json\n',
+      '.gitignore': 'node_modules/\nbuild/\ndist/\noffsets.json\n',
       'README.md': `# ${packageName}
 
-A ${kind} connector for Ottla's Connect worker. Install it into a directory on the worker's \`plugin.path\`, and restart the worker:
+A ${kind} for Ottla's Connect worker. Install it into a directory on the worker's \`plugin.path\`, and restart the worker:
 
 \`\`\`sh
 npm install --prefix FOLDER ${packageName}
@@ -81,7 +85,7 @@ function manifestOf(name: string, kind: ConnectorKind) {
   return {
     name,
     version: '0.1.0',
-    description: `A ${kind} connector for Ottla's Connect worker`,
+    description: `A ${kind} for Ottla's Connect worker`,
     keywords: ['ottla-connect-plugin'],
     type: 'module',
     exports: './dist/index.js',

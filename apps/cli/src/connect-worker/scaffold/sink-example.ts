@@ -4,7 +4,7 @@ import { testOf } from './example-check.ts'
 export function sinkExample(className: string) {
   const source = `import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { defineSink, RetriableError } from '@ottla/connect'
+import { defineSink, uniqueTopicOf } from '@ottla/connect'
 import { z } from 'zod'
 
 /** Writes each record to its own file. A redelivered record overwrites its file, so there are no duplicates. */
@@ -16,16 +16,15 @@ export default defineSink({
   },
   tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
   start: ({ folder }) => ({
+    identifiesByOffset: true,
     async put(records) {
-      for (const { originalTopic, originalPartition, originalOffset, value } of records) {
+      for (const record of records) {
+        const { originalPartition, originalOffset, value } = record
         // A null value is a tombstone.
         if (value === null) continue
-        const file = join(folder, \`\${originalTopic}-\${originalPartition}-\${originalOffset}.json\`)
+        const file = join(folder, \`\${uniqueTopicOf(record)}-\${originalPartition}-\${originalOffset}.json\`)
         const text = JSON.stringify(value, (_name, part) => (typeof part === 'bigint' ? String(part) : part))
-        await writeFile(file, text, { flush: true }).catch((cause: Error) => {
-          // The worker retries the same records. Any other error fails the task.
-          throw new RetriableError(cause.message, { cause })
-        })
+        await writeFile(file, text, { flush: true })
       }
     },
   }),

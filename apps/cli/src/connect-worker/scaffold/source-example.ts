@@ -4,7 +4,7 @@ import { testOf } from './example-check.ts'
 export function sourceExample(className: string) {
   const source = `import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { defineSource, RetriableError } from '@ottla/connect'
+import { defineSource } from '@ottla/connect'
 import { z } from 'zod'
 
 /** Reads a directory's .txt files in name order. Each becomes one record, and must be complete when it appears. */
@@ -26,15 +26,10 @@ export default defineSource({
     }
     return {
       async poll() {
-        try {
-          const names = (await readdir(folder)).filter((name) => name.endsWith('.txt') && name > last)
-          const records = await Promise.all(names.sort().slice(0, batchSize).map(recordOf))
-          last = records.at(-1)?.key ?? last
-          return records
-        } catch (cause) {
-          // The worker polls again. Any other error fails the task.
-          throw new RetriableError(String(cause), { cause })
-        }
+        const names = (await readdir(folder)).filter((name) => name.endsWith('.txt') && name > last)
+        const records = await Promise.all(names.sort().slice(0, batchSize).map(recordOf))
+        last = records.at(-1)?.key ?? last
+        return records
       },
     }
   },
@@ -49,6 +44,6 @@ export default defineSource({
     '},',
     'idOf: ({ value }) => Number(value),',
   ]
-  const test = testOf('checkSource', 'writeFile', functions, "{ folder, topic: 'items' }")
+  const test = testOf('checkSource', 'writeFile', functions, "folder, topic: 'items'")
   return { source, test, settings: ['topic=items', 'folder=/tmp/items'] }
 }

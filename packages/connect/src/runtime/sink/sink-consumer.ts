@@ -127,7 +127,12 @@ export class SinkConsumer {
   #sessionDefaults(given: Readonly<Record<string, unknown>>): ConsumerOptions {
     const isChosen = ['session.timeout.ms', 'heartbeat.interval.ms', 'group.instance.id'].some((name) => name in given)
     if (isChosen || /consumer/i.test(String(given['group.protocol']))) return {}
-    return { 'session.timeout.ms': Math.max(SESSION_MS, Number(this.#scope.spec.worker['session.timeout.ms']) || 0) }
+    const { spec, config } = this.#scope
+    return {
+      'session.timeout.ms': Math.max(SESSION_MS, Number(spec.worker['session.timeout.ms']) || 0),
+      // A static member gets its partitions back at once after an edit. An empty group would wait three seconds.
+      ...(config['plugin.watch'] && { 'group.instance.id': `${spec.connectorName.replace(/[^\w.-]/g, '_').slice(0, 200)}-${spec.taskId}` }),
+    }
   }
 }
 

@@ -1,5 +1,7 @@
 import type { Timer } from '@ottla/platform'
 import { endsWithin } from '@ottla/platform'
+import { findPlugin } from '../../plugin-name.ts'
+import type { AnyPlugin } from '../../runtime/plugins.ts'
 import { KeyedMutex } from '../../runtime/waiting.ts'
 import type { ConfigRecord, RestartOptions } from '../../storage/config-record.ts'
 import { isTask, type Job, jobOf, parseJob } from '../../storage/job.ts'
@@ -10,6 +12,7 @@ import { ConnectorRun } from './connector-run.ts'
 import type { JobRun, Restart } from './job-run.ts'
 import { TaskRun } from './task-run.ts'
 
+const CLASS_SETTING = /^(connector\.class|\w+\.converter|(transforms|predicates)\..+\.type)$/
 const CHECK_EVERY_MS = 1_000
 /** How long a request to a standalone worker waits for the connector and tasks that it started. */
 const START_WAIT_MS = 5_000
@@ -63,6 +66,19 @@ export class Supervisor {
   async restart(job: Job): Promise<void> {
     await this.#sync(job, { isRestart: true })
     await this.#started([job])
+  }
+
+  /** Replaces plug-ins, and restarts the connectors and tasks on this worker that name one of them. */
+  async replacePlugins(plugins: readonly AnyPlugin[]): Promise<void> {
+    const { configs, properties } = this.#parts
+    this.#parts.plugins.add(plugins)
+    const replaced = new Map(plugins.map((plugin) => [plugin.className, plugin]))
+    const isAffected = ({ name }: JobRun) =>
+      Object.entries({ ...properties, ...configs.state.connectors.get(name) }).some(
+        ([setting, value]) => CLASS_SETTING.test(setting) && findPlugin(replaced, value?.trim() ?? ''),
+      )
+    const jobs = [...this.runs].filter(([, run]) => isAffected(run))
+    await Promise.all(jobs.map(([job]) => this.#sync(job, { isRestart: true })))
   }
 
   /** Returns the jobs that a restart request covers (KIP-745). */
