@@ -1,8 +1,8 @@
 export { checkSink, type SinkScenario } from './check/check-sink.ts'
 export { checkSource, type SourceScenario } from './check/check-source.ts'
 export type { CheckOptions, CheckReport } from './check/run-scenarios.ts'
-export type { SinkSystem } from './check/sink-driver.ts'
-export type { SourceSystem } from './check/source-driver.ts'
+export type { SinkSystem } from './check/sink-scene.ts'
+export type { SourceSystem } from './check/source-scene.ts'
 export {
   type ConverterLine,
   checkConverter,

@@ -2,12 +2,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DataError, RetriableError } from '@ottla/connect-data'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { fileStreamSink } from '../../connectors/file-stream.ts'
 import type { SinkTask } from '../../define/connector.ts'
 import { defineSink } from '../../define/define.ts'
 import type { SinkRecord } from '../../record.ts'
 import { checkSink, type SinkScenario } from './check-sink.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
 
 interface Store {
   isDown: boolean
@@ -103,7 +105,7 @@ const mistakes: readonly [SinkScenario, string, (store: Store) => SinkTask, obje
   ],
   [
     'retry',
-    'committed but not written (ids 7, ',
+    'committed but not written (ids 13, ',
     (store) => ({ put: (records) => void (store.isDown || store.write(records)) }),
   ],
   [
@@ -113,25 +115,23 @@ const mistakes: readonly [SinkScenario, string, (store: Store) => SinkTask, obje
   ],
   [
     'tombstones',
-    'reject them with a DataError',
+    'reject them with a BadRecordError',
     (store) => ({ put: (records) => store.write(records.filter(({ value }) => Object.keys(value!))) }),
   ],
   [
     'schema change',
-    'committed but not written (ids 13, ',
+    'committed but not written (ids ',
     (store) => ({
       put: (records) => store.write(records.filter(({ valueSchema }) => valueSchema === records[0]!.valueSchema)),
     }),
   ],
   [
-    'rebalance',
-    'an offset for items-1, which the task does not have',
+    'retry',
+    'committed but not written (ids 7, ',
     (store) => {
-      const seen = new Map<number, SinkRecord>()
-      return {
-        put: (records) => store.write(records.filter((record) => seen.set(record.partition, record))),
-        preCommit: () => [...seen.values()].map((record) => ({ ...record, offset: record.offset + 1 })),
-      }
+      const buffer: SinkRecord[] = []
+      const flush = () => store.write(buffer.splice(0))
+      return { flush, put: (records) => (buffer.push(...records) >= 25 ? flush() : undefined) }
     },
   ],
   [
@@ -150,6 +150,17 @@ const mistakes: readonly [SinkScenario, string, (store: Store) => SinkTask, obje
 
 test.each(mistakes)('%s finds: %s', async (scenario, problem, start, more) => {
   expect((await check(start, scenario, more)).problems).toEqual([expect.stringContaining(problem)])
+})
+
+test.each([
+  [Object.assign(new Error('connect'), { code: 'ECONNREFUSED' }), {}],
+  [new Error('HTTP 500'), { defaults: 'safe-v2' }],
+])('accepts an error that the worker heals: %s', async (error, properties) => {
+  const store = newStore()
+  const outage = () => Object.assign(store, { isDown: true }) && (() => Object.assign(store, { isDown: false }))
+  const start = (): SinkTask => ({ put: (records) => (store.isDown ? fail(error) : store.write(records)) })
+  const prepare = () => ({ properties, written: () => store.ids, outage })
+  expect((await check(start, 'retry', { prepare })).problems).toEqual([])
 })
 
 test('reports a timer that outlives its task, but not one that is cleared', async () => {

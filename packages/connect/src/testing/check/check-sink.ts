@@ -1,80 +1,76 @@
 import { ConnectError } from '@ottla/connect-data'
 import type { SinkPlugin } from '../../define/connector.ts'
+import { isBad } from '../../runtime/outage-policy.ts'
 import { type CheckOptions, type CheckReport, runScenarios } from './run-scenarios.ts'
-import { SinkDriver, type SinkSystem, SinkTopic, type SinkTrial } from './sink-driver.ts'
+import { SinkScene, type SinkSystem, type SinkTrial } from './sink-scene.ts'
 import { causeOf, NotApplicable, Problem } from './trial.ts'
+
+/** In an outage, a sink gets records until it fails or has had this many batches of six, so that its buffer fills. */
+const OUTAGE_BATCHES_MAX = 20
 
 const scenarios = {
   async 'start and stop'(trial: SinkTrial) {
-    const topic = new SinkTopic(trial)
-    const idle = await SinkDriver.start(trial, topic)
-    await idle.put()
-    await idle.stop()
-    for (let life = 0; life < 2; life += 1) await finish(await opened(trial, topic), topic)
+    const scene = await SinkScene.open(trial)
+    await scene.start()
+    const enough = trial.callCount + 2
+    await trial.becomes(() => trial.callCount >= enough)
+    await trial.stop()
+    for (let run = 0; run < 2; run += 1) {
+      await scene.start()
+      await finish(scene)
+    }
   },
 
   async rebalance(trial: SinkTrial) {
-    const topic = new SinkTopic(trial)
-    const first = await SinkDriver.start(trial, topic, { tasksMax: 2 })
-    const second = await SinkDriver.start(trial, topic, { tasksMax: 2, taskId: 1 })
-    await first.open()
-    topic.append()
-    await first.put()
-    await first.close([1])
-    await second.open([1])
-    topic.append()
-    await first.drain()
-    await second.drain()
-    topic.append()
-    await second.put()
-    await second.close([1], { isLost: true })
-    await first.open([1])
-    await second.stop()
-    await finish(first, topic)
+    const scene = await SinkScene.open(trial)
+    await scene.start(2)
+    for (const taskId of [1, 0]) {
+      await scene.deliver()
+      await trial.worker.herder.restart(trial.name, taskId)
+    }
+    await finish(scene)
   },
 
   async redelivery(trial: SinkTrial) {
-    const { topic, task } = await startWithRecords(trial)
-    topic.append()
-    await task.put()
-    task.rewind()
-    await finish(task, topic)
+    const scene = await startWithRecords(trial)
+    await scene.deliver()
+    await scene.rewind()
+    await finish(scene)
   },
 
   async retry(trial: SinkTrial) {
-    const { topic, task } = await startWithRecords(trial)
-    topic.append()
-    await trial.duringOutage(async () => {
-      await task.put().catch((error: unknown) => {
-        throw causeOf(error) === undefined
-          ? error
-          : new Problem(`${(error as Error).message}. An outage should be a RetriableError, or the task fails`)
-      })
-      await task.flushOrRewind()
-    })
-    await finish(task, topic)
+    if (trial.system.outage === undefined) throw new NotApplicable('the system has no outage function')
+    const scene = await startWithRecords(trial)
+    await scene.deliver()
+    const { errorCount } = trial
+    const fail = async (isOver: () => boolean) => {
+      const hasFailed = () => trial.errorCount > errorCount || isOver()
+      for (let count = 0; count < OUTAGE_BATCHES_MAX && (count === 0 || !hasFailed()); count += 1) await scene.deliver(hasFailed)
+      scene.requestCommit()
+      const enough = trial.callCount + 3
+      await trial.becomes(() => trial.callCount >= enough || isOver())
+    }
+    await trial.throughOutage(fail, () => finish(scene))
   },
 
   async tombstones(trial: SinkTrial) {
-    const { topic, task } = await startWithRecords(trial)
-    topic.appendTombstone()
-    await finish(task, topic).catch(allowRejection)
+    const scene = await startWithRecords(trial)
+    await scene.appendTombstone()
+    await finish(scene).catch(allowRejection)
   },
 
   async 'schema change'(trial: SinkTrial) {
-    const { topic, task } = await startWithRecords(trial)
-    // A single put contains records with the old schema, then the new one, then the old one again.
-    topic.append()
-    topic.append({ isChanged: true })
-    await finish(task, topic).catch(allowRejection)
+    const scene = await startWithRecords(trial)
+    await scene.append('first', 'changed', 'first')
+    await finish(scene).catch(allowRejection)
   },
 
   async crash(trial: SinkTrial) {
-    const { topic, task } = await startWithRecords(trial)
-    topic.append()
-    await task.put()
-    await task.cutOff()
-    await finish(await opened(trial, topic), topic)
+    const scene = await startWithRecords(trial)
+    await scene.deliver()
+    await trial.crash()
+    await scene.start()
+    await finish(scene)
   },
 }
 
@@ -83,7 +79,7 @@ export type SinkScenario = 'settings' | keyof typeof scenarios
 
 /**
  * Tests a sink connector against the situations that a worker can put it in (rebalances, redelivery, outages,
- * tombstones, schema changes and crashes), and reports its mistakes. It needs no broker.
+ * tombstones, schema changes and crashes), and reports its mistakes. It runs a worker and a broker inside the process.
  *
  * @example
  * ```ts
@@ -109,33 +105,26 @@ export function checkSink(plugin: SinkPlugin, options: CheckOptions<SinkSystem, 
   return runScenarios(plugin, scenarios, options)
 }
 
-async function opened(trial: SinkTrial, topic: SinkTopic): Promise<SinkDriver> {
-  const task = await SinkDriver.start(trial, topic)
-  await task.open()
-  return task
-}
-
 /** Starts a task and has it write and commit some records. */
-async function startWithRecords(trial: SinkTrial) {
-  const topic = new SinkTopic(trial)
-  const task = await opened(trial, topic)
-  topic.append()
-  await task.drain()
-  return { topic, task }
+async function startWithRecords(trial: SinkTrial): Promise<SinkScene> {
+  const scene = await SinkScene.open(trial)
+  await scene.append()
+  await scene.start()
+  await scene.drain()
+  return scene
 }
 
-async function finish(task: SinkDriver, topic: SinkTopic): Promise<void> {
-  topic.append()
-  await task.drain()
-  await task.stop()
+async function finish(scene: SinkScene): Promise<void> {
+  await scene.append()
+  await scene.drain()
+  await scene.trial.stop()
+  await scene.verify()
 }
 
-/**
- * Skips the scenario if the sink rejected the records deliberately, with a ConnectError. Any other error is a problem.
- */
+/** Skips the scenario if the sink rejected the records deliberately. Any other error is a problem. */
 function allowRejection(error: unknown): never {
   const cause = causeOf(error)
-  if (cause instanceof ConnectError) throw new NotApplicable(`the sink rejects them: ${cause.message}`)
+  if (cause instanceof ConnectError || isBad(cause)) throw new NotApplicable(`the sink rejects them: ${cause.message}`)
   if (cause === undefined) throw error
-  throw new Problem(`${(error as Error).message}. Handle such records, or reject them with a DataError`)
+  throw new Problem(`${(error as Error).message}. Handle such records, or reject them with a BadRecordError`)
 }

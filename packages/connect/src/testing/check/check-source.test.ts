@@ -2,11 +2,13 @@ import { appendFileSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { RetriableError, schemas } from '@ottla/connect-data'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { fileStreamSource } from '../../connectors/file-stream.ts'
 import { defineSource } from '../../define/define.ts'
 import type { SourceRecordInput } from '../../record.ts'
 import { checkSource, type SourceScenario } from './check-source.ts'
+
+vi.setConfig({ testTimeout: 120_000 })
 
 interface Flaws {
   readonly change?: (record: SourceRecordInput, batch: readonly SourceRecordInput[]) => Partial<SourceRecordInput>
@@ -99,7 +101,7 @@ test('FileStreamSource has no problems', async () => {
 
 const mistakes: readonly [SourceScenario, string, Flaws][] = [
   ['start and stop', 'the topic "a b", which is not a valid name', { change: () => ({ topic: 'a b' }) }],
-  ['start and stop', 'the value of a record cannot be converted', { change: () => ({ valueSchema: schemas.int32() }) }],
+  ['start and stop', 'value.converter (JsonConverter) failed', { change: () => ({ valueSchema: schemas.int32() }) }],
   [
     'start and stop',
     'sourceOffset has to be an object of strings',

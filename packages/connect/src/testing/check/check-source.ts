@@ -1,7 +1,7 @@
 import type { SourcePlugin } from '../../define/connector.ts'
 import { type CheckOptions, type CheckReport, runScenarios } from './run-scenarios.ts'
-import { SourceDriver, type SourceSystem, type SourceTrial } from './source-driver.ts'
-import { causeOf, idsText, NotApplicable, Problem, repeatedIn } from './trial.ts'
+import { SourceScene, type SourceSystem, type SourceTrial } from './source-scene.ts'
+import { idsText, NotApplicable, Problem, repeatedIn } from './trial.ts'
 
 const scenarios = {
   async 'start and stop'(trial: SourceTrial) {
@@ -12,7 +12,7 @@ const scenarios = {
 
   async restart(trial: SourceTrial) {
     const source = await startWithRecords(trial)
-    await source.stop()
+    await source.trial.stop()
     const before = new Set(source.delivered)
     await source.start()
     await finish(source, 'the task has to continue right after the offset that context.offsetOf returns')
@@ -27,29 +27,23 @@ const scenarios = {
     const source = await startWithRecords(trial, 3)
     rejectRepeats(source, 'with several tasks, which have to split the work')
     for (const tasksMax of [1, 2]) {
-      await source.stop()
+      await source.trial.stop()
       await source.start(tasksMax)
       await source.add()
       await source.drain(`with tasks.max=${tasksMax}, the tasks together have to cover all of the work`)
     }
-    await source.stop()
+    await source.trial.stop()
     if (isExactlyOnce(trial)) rejectRepeats(source, 'after the work moved between tasks')
   },
 
   async retry(trial: SourceTrial) {
     const source = await startWithRecords(trial)
-    await trial.duringOutage(async () => {
-      // Wait for two polls, because one that was already in flight may have missed the outage.
-      const enough = source.pollCount + 2
-      await source
-        .becomes(() => source.pollCount >= enough, trial.timeoutMs / 4)
-        .catch((error: unknown) => {
-          throw causeOf(error) === undefined
-            ? error
-            : new Problem(`${(error as Error).message}. An outage should be a RetriableError, or the task fails`)
-        })
-    })
-    await finish(source, 'the task has to recover after an outage')
+    const fail = (isOver: () => boolean) => {
+      // A poll that was already in flight may have missed the outage.
+      const enough = trial.errorCount + 2
+      return trial.becomes(() => trial.errorCount >= enough || isOver())
+    }
+    await trial.throughOutage(fail, () => finish(source, 'the task has to recover after an outage'))
     if (isExactlyOnce(trial)) rejectRepeats(source, 'after an outage')
   },
 
@@ -57,7 +51,7 @@ const scenarios = {
     if (trial.system.remove === undefined) throw new NotApplicable('the system has no remove function')
     const source = await startWithRecords(trial)
     await trial.system.remove(1)
-    if (!(await source.becomes(() => source.tombstoneCount > 0)))
+    if (!(await trial.becomes(() => source.tombstoneCount > 0)))
       throw new Problem('no record with a null value followed the deletion of an item')
     await finish(source)
   },
@@ -70,13 +64,13 @@ const scenarios = {
   },
 
   async crash(trial: SourceTrial) {
-    const source = new SourceDriver(trial)
-    source.acceptsUpTo = 2
+    const source = await SourceScene.open(trial)
+    source.acceptedMax = 2
     await source.add()
     await source.start()
-    await source.becomes(() => source.delivered.length >= source.acceptsUpTo)
-    await source.stop()
-    source.acceptsUpTo = Infinity
+    await trial.becomes(() => source.delivered.length >= 2)
+    await source.trial.stop()
+    source.acceptedMax = Infinity
     await source.start()
     await finish(
       source,
@@ -91,7 +85,7 @@ export type SourceScenario = 'settings' | keyof typeof scenarios
 
 /**
  * Tests a source connector against the situations that a worker can put it in (restarts, rebalances, outages,
- * deletions, schema changes and crashes), and reports its mistakes. It needs no broker.
+ * deletions, schema changes and crashes), and reports its mistakes. It runs a worker and a broker inside the process.
  *
  * @example
  * ```ts
@@ -125,18 +119,18 @@ export function checkSource(
 }
 
 /** Starts the tasks and waits until they have delivered the first items. */
-async function startWithRecords(trial: SourceTrial, tasksMax = 1): Promise<SourceDriver> {
-  const source = new SourceDriver(trial)
+async function startWithRecords(trial: SourceTrial, tasksMax = 1): Promise<SourceScene> {
+  const source = await SourceScene.open(trial)
   await source.add()
   await source.start(tasksMax)
   await source.drain()
   return source
 }
 
-async function finish(source: SourceDriver, hint?: string): Promise<void> {
+async function finish(source: SourceScene, hint?: string): Promise<void> {
   await source.add()
   await source.drain(hint)
-  await source.stop()
+  await source.trial.stop()
 }
 
 /** Whether duplicate records fail the check. They always do for a source that claims exactly-once support. */
@@ -144,7 +138,7 @@ function isExactlyOnce(trial: SourceTrial): boolean {
   return trial.isExactlyOnce || trial.plugin.supportsExactlyOnce?.(trial.properties) === true
 }
 
-function rejectRepeats({ delivered }: SourceDriver, when: string): void {
+function rejectRepeats({ delivered }: SourceScene, when: string): void {
   const repeated = repeatedIn(delivered)
   if (repeated.length > 0) throw new Problem(`items were read more than once ${when} (${idsText(repeated)})`)
 }

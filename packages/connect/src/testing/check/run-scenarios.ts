@@ -70,13 +70,13 @@ async function runOne<Plugin extends ConnectorPlugin, System extends OutsideSyst
   })
   try {
     await run(trial)
-    if (!(await trial.becomes(() => watch.leaks.length === 0)))
+    await trial.close()
+    if (!(await trial.becomes(() => watch.leaks.length === 0, { needsCalls: false })))
       throw new Problem(
         `${watch.leaks.join(' and ')} stayed open after stop, so each restart of the task leaks one more`,
       )
   } finally {
-    // Tasks are still running only after a failure, so ignore errors from stopping them and report that failure.
-    await Promise.allSettled([...trial.running].map((end) => end()))
+    await trial.close()
     watch.close()
     await system.close?.()
   }

@@ -1,8 +1,11 @@
+import { type Client, connect } from '@ottla/client'
+import { ConnectError } from '@ottla/connect-data'
 import { endsWithin, messageOf } from '@ottla/platform'
 import type { Properties } from '../../config/config-def.ts'
-import type { TaskContext } from '../../define/connector.ts'
 import { connectorContext, defaultPlatform } from '../../define/context.ts'
-import type { ConnectorPlugin } from '../../runtime/plugins.ts'
+import type { AnyPlugin, ConnectorPlugin } from '../../runtime/plugins.ts'
+import { type RunningWorker, startWorker } from '../../worker/start-worker.ts'
+import { startCheckBroker } from './check-broker.ts'
 
 /** The external system that a connector under test talks to. Each scenario gets a new, empty one. */
 export interface OutsideSystem {
@@ -25,21 +28,38 @@ export class NotApplicable extends Error {}
 
 const LOOK_MS = 10
 const IDS_SHOWN = 8
+/** A wait ends only once the worker has made this many calls, or has had this much more time. A busy machine then fails no check. */
+const CALLS_MIN = 20
+const WORKER_ALLOWANCE_MS = 20_000
 
-/**
- * Runs the connector under test for one test scenario. It calls the connector as a worker would, and enforces a timeout
- * on each call.
- */
+interface RunningCall {
+  readonly name: string
+  readonly sinceMs: number
+}
+
+/** Runs the connector under test for one scenario, in a real worker with a broker of its own, and watches its calls. */
 export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System extends OutsideSystem = OutsideSystem> {
   readonly plugin: Plugin
   readonly system: System
   readonly properties: Properties
+  readonly name: string
   readonly timeoutMs: number
   readonly isExactlyOnce: boolean
   readonly platform = defaultPlatform()
-  /** Functions that stop the tasks that are still running. */
-  readonly running = new Set<() => Promise<unknown>>()
+  /** How many calls of the connector have ended, and how many of them with an error. */
+  callCount = 0
+  errorCount = 0
+  lastError: Problem | undefined
+  /** A mistake that the worker does not notice. */
+  problem: Problem | undefined
+  client!: Client
+  worker!: RunningWorker
   readonly #guard: <T>(work: () => T) => T
+  readonly #calls = new Set<RunningCall>()
+  readonly #crashes: ((error: unknown) => void)[] = []
+  readonly #closers: (() => Promise<unknown>)[] = []
+  #taskCount = 0
+  #isRunning = false
 
   constructor(
     options: Pick<Trial<Plugin, System>, 'plugin' | 'system' | 'timeoutMs' | 'isExactlyOnce'> & {
@@ -50,21 +70,101 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     this.system = options.system
     this.timeoutMs = options.timeoutMs
     this.isExactlyOnce = options.isExactlyOnce
-    this.properties = { name: 'checked', 'connector.class': this.plugin.className, ...this.system.properties }
+    this.name = this.system.properties.name ?? 'checked'
+    this.properties = { name: this.name, 'connector.class': this.plugin.className, ...this.system.properties }
     this.#guard = options.guard
   }
 
-  /**
-   * Calls the connector under test. If the connector throws, this method throws a `Problem` whose `cause` is that
-   * error.
-   */
-  async call<T>(name: string, work: () => T | Promise<T>, { mayWait = false } = {}): Promise<T> {
-    const result = this.#guard(async () => work()).catch((cause: unknown) => {
-      throw cause instanceof Problem
-        ? cause
-        : new Problem(`${name} threw ${cause instanceof Error ? `${cause.name}: ` : ''}${messageOf(cause)}`, { cause })
+  /** Starts the broker, and a worker with these plug-ins and settings. */
+  async open(plugins: readonly AnyPlugin[], settings: Properties): Promise<void> {
+    const { bootstrap, stop } = await startCheckBroker()
+    this.#closers.unshift(stop)
+    this.client = await connect({ bootstrapServers: bootstrap, logger: false, openTelemetry: false })
+    this.#closers.unshift(() => this.client.close())
+    this.worker = await startWorker({
+      plugins,
+      platform: this.platform,
+      rest: false,
+      properties: { 'bootstrap.servers': bootstrap, 'task.shutdown.graceful.timeout.ms': String(this.timeoutMs), ...settings },
+      guard: (onError, run) => {
+        this.#crashes.push(onError)
+        return run()
+      },
     })
-    if (mayWait || (await endsWithin(this.platform.clock, this.timeoutMs, result))) return result
+    this.#closers.unshift(() => this.worker.stop())
+  }
+
+  async close(): Promise<void> {
+    for (const close of this.#closers.splice(0)) await close()
+  }
+
+  /** Creates the connector. A check tolerates no error, because a skipped record would look like a lost one. */
+  async start(settings: Properties): Promise<void> {
+    const { 'errors.deadletterqueue.topic.name': _, ...given } = this.properties
+    const fixed = { 'errors.tolerance': 'none', 'task.isolation': 'none' }
+    this.#isRunning = true
+    await this.worker.herder.putConnector(this.name, { ...given, ...fixed, ...settings }).catch((cause: unknown) => {
+      throw this.problem ?? new Problem(`the worker rejected the connector: ${messageOf(cause)}`)
+    })
+  }
+
+  /** Stops the connector, and waits for its tasks. Its offsets stay. */
+  async stop(): Promise<void> {
+    this.#throwIfFailed()
+    this.#isRunning = false
+    await this.worker.herder.deleteConnector(this.name)
+    const isPolling = () => [...this.#calls].some(({ name }) => name === 'poll')
+    if (isPolling() && !(await this.becomes(() => !isPolling(), { needsCalls: false })))
+      throw new Problem('poll kept waiting after the task was told to stop: end the wait when context.signal aborts')
+    await this.becomes(() => this.#taskCount === 0)
+  }
+
+  /** Ends the tasks as an uncaught error does: without a flush or a commit. Their `stop` still releases files and locks. */
+  async crash(): Promise<void> {
+    this.#throwIfFailed()
+    this.#isRunning = false
+    for (const crash of this.#crashes.splice(0)) crash(new ConnectError('the check has crashed the task'))
+    await this.stop()
+  }
+
+  /** Makes a call that the worker has asked for, and passes its outcome on unchanged. */
+  async observe<T>(name: string, work: () => T | Promise<T>): Promise<T> {
+    const call = { name, sinceMs: this.platform.clock.monotonicMs() }
+    this.#calls.add(call)
+    try {
+      return await this.#guard(work)
+    } catch (cause) {
+      this.errorCount += 1
+      this.lastError = describeError(name, cause)
+      if (name === 'stop') this.problem ??= this.lastError
+      throw cause
+    } finally {
+      this.#calls.delete(call)
+      this.callCount += 1
+    }
+  }
+
+  /** Starts a task, and returns a copy of it whose methods are observed. */
+  async startTask<Task extends { stop?(): unknown }>(start: () => Promise<Task>, members: readonly (keyof Task & string)[]): Promise<Task> {
+    const task = await this.observe('start', start)
+    this.#taskCount += 1
+    const stop = () => this.observe('stop', () => task.stop?.()).finally(() => this.#taskCount--)
+    const entries = members.map((name) => {
+      const member = task[name]
+      if (typeof member !== 'function') return [name, member]
+      // The worker takes this result synchronously.
+      if (name === 'currentOffsets') return [name, member.bind(task)]
+      return [name, (...parameters: unknown[]) => this.observe(name, () => member.apply(task, parameters))]
+    })
+    return { ...Object.fromEntries(entries), stop }
+  }
+
+  /** Calls the connector without a worker. If the connector throws, this throws a `Problem` whose `cause` is that error. */
+  async call<T>(name: string, work: () => T | Promise<T>): Promise<T> {
+    const result = this.#guard(async () => work()).catch((cause: unknown) => {
+      throw describeError(name, cause)
+    })
+    if (await endsWithin(this.platform.clock, this.timeoutMs, result)) return result
     throw new Problem(`${name} did not return within ${this.timeoutMs} ms`)
   }
 
@@ -80,30 +180,50 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     return configs
   }
 
-  taskContext(properties: Properties, taskId: number, signal: AbortSignal): TaskContext {
-    return { ...connectorContext({ properties, platform: this.platform, signal }), taskId }
-  }
-
-  /** Polls a condition and returns whether it was met before the timeout. */
-  async becomes(holds: () => boolean | Promise<boolean>, timeoutMs = this.timeoutMs): Promise<boolean> {
+  /** Polls a condition and returns whether it was met in time. Throws if a task fails or a call hangs meanwhile. */
+  async becomes(holds: () => boolean | Promise<boolean>, { timeoutMs = this.timeoutMs, needsCalls = true } = {}): Promise<boolean> {
     const { clock } = this.platform
-    for (const endMs = clock.monotonicMs() + timeoutMs; !(await holds()); await clock.sleep(LOOK_MS)) {
-      if (clock.monotonicMs() > endMs) return false
+    const enough = this.callCount + CALLS_MIN
+    for (const endMs = clock.monotonicMs() + timeoutMs; ; await clock.sleep(LOOK_MS)) {
+      const isLate = clock.monotonicMs() > endMs + (needsCalls && this.callCount < enough ? WORKER_ALLOWANCE_MS : 0)
+      this.#throwIfFailed()
+      if (await holds()) return true
+      if (isLate) return false
     }
-    return true
   }
 
-  /**
-   * Runs `work` during an outage of the external system. The outage ends when `work` finishes, or after a quarter of
-   * `timeoutMs`, because the connector may be waiting for the outage to end.
-   */
-  async duringOutage(work: () => Promise<void>): Promise<void> {
+  /** Runs `work` during an outage of the external system, and `recover` after it. */
+  async throughOutage(work: (isOver: () => boolean) => Promise<unknown>, recover: () => Promise<void>): Promise<void> {
     if (this.system.outage === undefined) throw new NotApplicable('the system has no outage function')
+    const { clock } = this.platform
     const repair = await this.system.outage()
-    const working = work()
-    await endsWithin(this.platform.clock, this.timeoutMs / 4, working).finally(repair)
-    await working
+    // The connector may be waiting for the outage to end.
+    const endMs = clock.monotonicMs() + this.timeoutMs / 4
+    try {
+      await work(() => clock.monotonicMs() > endMs).finally(repair)
+      await recover()
+    } catch (error) {
+      if (causeOf(error) === undefined) throw error
+      throw new Problem(`${messageOf(error)}. An outage should be a RetriableError, or the connector needs defaults=safe-v2`)
+    }
   }
+
+  #throwIfFailed(): void {
+    if (this.problem !== undefined) throw this.problem
+    for (const { name, sinceMs } of this.#calls) {
+      if (name !== 'poll' && this.platform.clock.monotonicMs() - sinceMs > this.timeoutMs)
+        throw new Problem(`${name} did not return within ${this.timeoutMs} ms`)
+    }
+    const status = this.#isRunning ? this.worker.herder.status(this.name) : undefined
+    const { trace } = [status?.connector, ...(status?.tasks ?? [])].find((one) => one?.state === 'FAILED') ?? {}
+    if (trace === undefined) return
+    if (this.lastError !== undefined && trace.includes(messageOf(this.lastError.cause))) throw this.lastError
+    throw new Problem(`the task failed: ${trace.split('\n', 1)[0]}`)
+  }
+}
+
+function describeError(call: string, cause: unknown): Problem {
+  return new Problem(`${call} threw ${cause instanceof Error ? `${cause.name}: ` : ''}${messageOf(cause)}`, { cause })
 }
 
 export function causeOf(error: unknown): unknown {

@@ -1,0 +1,120 @@
+import { isDeepStrictEqual } from 'node:util'
+import { isPlainObject } from '@ottla/connect-data'
+import { parseExactJson, stringifyExactJson } from '@ottla/java-compat/json'
+import { pushAll } from '@ottla/platform'
+import type { SourcePlugin } from '../../define/connector.ts'
+import { type SourceRecord, sourceRecord } from '../../record.ts'
+import { idsText, type OutsideSystem, Problem, type Trial } from './trial.ts'
+
+/** The external system that a source under test reads from. */
+export interface SourceSystem extends OutsideSystem {
+  /** Adds one item to the system for each ID. IDs ascend from 1. */
+  add(ids: readonly number[]): unknown
+  /** Returns the ID of the item that a record represents, or undefined for any other record. */
+  idOf(record: SourceRecord): number | undefined
+  /**
+   * Changes the schema of items that are added afterwards. Without this method, the `schema change` scenario is
+   * skipped.
+   */
+  changeSchema?(): unknown
+  /**
+   * Deletes an item, for a source that reports deletions. Without this method, the `tombstones` scenario is skipped.
+   */
+  remove?(id: number): unknown
+}
+
+export type SourceTrial = Trial<SourcePlugin, SourceSystem>
+
+const ITEMS_PER_STEP = 6
+
+/** A source in a worker, and the items that have reached the broker. */
+export class SourceScene {
+  readonly trial: SourceTrial
+  /** The IDs of the written records, including duplicates. */
+  readonly delivered: number[] = []
+  tombstoneCount = 0
+  /** How many more records the worker gets. Further ones are polled but lost, as in a crash. */
+  acceptedMax = Infinity
+  #lastId = 0
+
+  static async open(trial: SourceTrial): Promise<SourceScene> {
+    const scene = new SourceScene(trial)
+    const converters = ['key', 'value'].flatMap((part) => [
+      [`${part}.converter`, 'JsonConverter'],
+      [`${part}.converter.schemas.enable`, 'false'],
+    ])
+    await trial.open([scene.#observed()], { 'offset.flush.interval.ms': '50', ...Object.fromEntries(converters) })
+    return scene
+  }
+
+  private constructor(trial: SourceTrial) {
+    this.trial = trial
+  }
+
+  async add(): Promise<void> {
+    const ids = Array.from({ length: ITEMS_PER_STEP }, (_, index) => this.#lastId + 1 + index)
+    this.#lastId += ITEMS_PER_STEP
+    await this.trial.system.add(ids)
+  }
+
+  start(tasksMax = 1): Promise<void> {
+    return this.trial.start({ 'tasks.max': String(tasksMax) })
+  }
+
+  /** Waits until all items are delivered. `hint` describes the usual cause of missing items in this scenario. */
+  async drain(hint = ''): Promise<void> {
+    const missing = () =>
+      Array.from({ length: this.#lastId }, (_, index) => index + 1).filter((id) => !this.delivered.includes(id))
+    if (await this.trial.becomes(() => missing().length === 0)) return
+    throw new Problem(
+      `items did not arrive within ${this.trial.timeoutMs} ms (${idsText(missing())})${hint && `: ${hint}`}`,
+    )
+  }
+
+  #observed(): SourcePlugin {
+    const { trial } = this
+    const { plugin, system } = trial
+    return {
+      ...plugin,
+      startTask: async (properties, context) => {
+        const task = await trial.startTask(() => plugin.startTask(properties, context), ['poll', 'currentOffsets', 'commitRecord', 'commit'])
+        return {
+          ...task,
+          poll: async () => {
+            const polled = (await task.poll()) ?? []
+            const mistake = Array.isArray(polled) ? polled.map(sourceRecord).map(findMistake).find(Boolean) : 'poll has to return an array of records'
+            if (mistake !== undefined) trial.problem ??= new Problem(mistake)
+            const accepted = mistake === undefined ? polled.slice(0, this.acceptedMax) : []
+            this.acceptedMax -= accepted.length
+            return accepted
+          },
+          currentOffsets: () => (this.acceptedMax > 0 && task.currentOffsets?.()) || [],
+          commitRecord: (record, metadata) => {
+            if (record.value === null) this.tombstoneCount += 1
+            else if (metadata) pushAll(this.delivered, [system.idOf(record) ?? []].flat())
+            return task.commitRecord?.(record, metadata)
+          },
+        }
+      },
+    }
+  }
+}
+
+/** Finds the mistakes that a worker would report late or never. */
+function findMistake({ topic, key, value, sourcePartition, sourceOffset }: SourceRecord): string | undefined {
+  if (typeof topic !== 'string' || !/^[\w.-]{1,249}$/.test(topic))
+    return `a record has the topic ${JSON.stringify(topic)}, which is not a valid name`
+  if (value === null && key === null) return 'a tombstone has no key, so it deletes nothing'
+  if (sourcePartition === null && sourceOffset !== null)
+    return 'a record has a sourceOffset but no sourcePartition, so its offset is not stored'
+  const [name] = Object.entries({ sourcePartition, sourceOffset }).find(([, position]) => position !== null && !survivesJson(position)) ?? []
+  return name && `${name} has to be an object of strings, numbers and booleans, because it is stored as JSON`
+}
+
+function survivesJson(position: unknown): boolean {
+  const isKept = (value: unknown) =>
+    value === undefined ||
+    typeof value === 'bigint' ||
+    isDeepStrictEqual(parseExactJson(stringifyExactJson(value)), value)
+  return isPlainObject(position) && Object.values(position).every(isKept)
+}
