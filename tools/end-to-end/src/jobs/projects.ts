@@ -21,7 +21,7 @@ export async function prepareProject(job: Job, isPacked = false): Promise<string
   await ottla().prepare({ folder: project, ports: [], settings: {} })
   if (job.name === 'live-view' || job.name === 'archive') await SqlProcess.build()
   if (existsSync(join(project, 'tsconfig.json'))) {
-    await compile(job.name === 'service' ? 'packages/testing' : 'packages/client')
+    await compile(job.name === 'service' || job.name === 'integration' ? 'packages/testing' : 'packages/client')
     if (job.name === 'processor') await compile('packages/streams')
     await runIn(project, join(project, 'node_modules/.bin/tsc'))
   }

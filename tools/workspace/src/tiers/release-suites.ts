@@ -82,7 +82,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     ),
   },
   { name: 'service-faults', steps: endToEnd('sql', 'streams', 'registry', 'connect', 'connectors') },
-  ...['service', 'processor', 'queue', 'replica', 'live-view', 'archive', 'cluster'].map((job) => ({
+  ...['service', 'processor', 'queue', 'replica', 'live-view', 'archive', 'cluster', 'integration'].map((job) => ({
     name: `job-${job}`,
     steps: endToEnd(`jobs ${job} --packed`),
     ...ALONE,

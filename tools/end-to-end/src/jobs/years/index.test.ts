@@ -20,6 +20,7 @@ const EVENT_OF_JOB: Record<JobName, EventName> = {
   'live-view': 'new-secret',
   archive: 'bad-record',
   cluster: 'lost-disk',
+  integration: 'set-up',
 }
 
 const replicaCell = cellsOf(startReplica)
