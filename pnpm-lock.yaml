@@ -952,6 +952,34 @@ importers:
         specifier: workspace:*
         version: link:../../packages/client
 
+  examples/integration:
+    dependencies:
+      '@ottla/cli':
+        specifier: workspace:*
+        version: link:../../apps/cli
+      zod:
+        specifier: 4.6.7
+        version: 4.6.7
+    devDependencies:
+      '@ottla/connect':
+        specifier: workspace:*
+        version: link:../../packages/connect
+      '@ottla/testing':
+        specifier: workspace:*
+        version: link:../../packages/testing
+      '@types/node':
+        specifier: ^20.19.0
+        version: 20.19.43
+      '@types/pg':
+        specifier: 8.23.1
+        version: 8.23.1
+      pg:
+        specifier: 8.23.1
+        version: 8.23.1
+      typescript:
+        specifier: 7.1.2
+        version: 7.1.2
+
   examples/live-view:
     devDependencies:
       '@ottla/cli':
@@ -1281,6 +1309,9 @@ importers:
       '@noble/ciphers':
         specifier: 'catalog:'
         version: 2.5.0
+      '@ottla/broker':
+        specifier: workspace:*
+        version: link:../broker
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
@@ -1311,13 +1342,13 @@ importers:
       jsonata:
         specifier: 'catalog:'
         version: 2.3.3
+      sucrase:
+        specifier: 'catalog:'
+        version: 3.35.1
       zod:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@ottla/broker':
-        specifier: workspace:*
-        version: link:../broker
       '@ottla/schema-registry':
         specifier: workspace:*
         version: link:../schema-registry
@@ -2335,6 +2366,9 @@ importers:
       '@ottla/connect':
         specifier: workspace:*
         version: link:../connect
+      '@ottla/connect-databases':
+        specifier: workspace:*
+        version: link:../connect-databases
       '@ottla/operations':
         specifier: workspace:*
         version: link:../operations

@@ -8,6 +8,9 @@ import { build } from 'esbuild'
 // @boundaries-ignore The bundler is a build script, which app-kit does not export.
 import { collectLicenses } from '../../packages/app-kit/bundle.mjs'
 
+/** The MongoDB driver loads these only for settings that need them, if the user has installed them. */
+const OPTIONAL_PACKAGES = ['@mongodb-js/zstd', 'snappy', 'kerberos', '@aws-sdk/credential-providers']
+
 /** Returns the script's file name if an import, as esbuild describes it, refers to the prebundled module. */
 export function findPrebundle({ folder, prebundled }, { resolveDir, path }) {
   if (prebundled === undefined || join(resolveDir, path) !== join(folder, 'src', `${prebundled.module}.ts`))
@@ -20,7 +23,8 @@ export async function buildPrebundle({ folder, prebundled, dependencies, optiona
   const installed = Object.keys({ ...dependencies, ...optionalDependencies }).filter(
     (name) => !prebundled.dependencies.includes(name),
   )
-  const isExternal = (path) => isBuiltin(path) || installed.some((name) => `${path}/`.startsWith(`${name}/`))
+  const external = [...installed, ...OPTIONAL_PACKAGES]
+  const isExternal = (path) => isBuiltin(path) || external.some((name) => `${path}/`.startsWith(`${name}/`))
   // jest does not support `import()` without a flag. It remains only for computed paths, such as those of plug-ins.
   const setup = ({ onResolve, onLoad }) => {
     onResolve({ filter: /^[^./]/ }, ({ path, kind }) => {

@@ -21,8 +21,8 @@ export {
   TypedNumber,
 } from '@ottla/connect-data'
 export { TransientError } from '@ottla/platform'
-export { BadRecordError } from '@ottla/platform/internal/failure-details'
 export type { DefaultsTables } from '@ottla/platform/internal/defaults'
+export { BadRecordError } from '@ottla/platform/internal/failure-details'
 export type { ConfigKeyAnswer, ConfigValueAnswer } from './config/config-answer.ts'
 export { answerConfig, describeConfig } from './config/config-answer.ts'
 export type { ConfigDef, ConfigKey, ConfigOf, ConfigType, ConfigValue } from './config/config-def.ts'
@@ -56,7 +56,12 @@ export type {
   WorkerProvided,
 } from './define/connector.ts'
 export { connectorContext, sinkContext, sourceContext } from './define/context.ts'
-export type { SinkDefinition, SourceDefinition, TransformDefinition, TypedTransformDefinition } from './define/define.ts'
+export type {
+  SinkDefinition,
+  SourceDefinition,
+  TransformDefinition,
+  TypedTransformDefinition,
+} from './define/define.ts'
 export { defineSink, defineSource, defineTransform } from './define/define.ts'
 export type { RecordChanges, TransformResult, TransformTask } from './define/record-mapper.ts'
 export type { SettingsOf, SettingsShape } from './define/settings.ts'
@@ -68,9 +73,9 @@ export type {
   Plugin,
   Predicate,
   RecordMapper,
-  TransformContext,
   Transformation,
   TransformationPlugin,
+  TransformContext,
 } from './plugin.ts'
 export { findPlugin } from './plugin-name.ts'
 export type {

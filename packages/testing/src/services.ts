@@ -54,7 +54,10 @@ export async function startConnect(
   around: { readonly bootstrap: string; readonly platform: Platform; readonly registryUrl: string | undefined },
 ): Promise<TestConnect & Stoppable> {
   const { loadConnect, loadDatabasePlugins } = await import('./service-libraries.ts')
-  const [{ fileStreamSink, fileStreamSource, searchPlugins, startWorker }, { databasePlugins }] = await Promise.all([loadConnect(), loadDatabasePlugins()])
+  const [{ fileStreamSink, fileStreamSource, searchPlugins, startWorker }, { databasePlugins }] = await Promise.all([
+    loadConnect(),
+    loadDatabasePlugins(),
+  ])
   const { bootstrap, platform, registryUrl } = around
   const converter = (part: string) => ({
     [`${part}.converter`]: 'org.apache.kafka.connect.json.JsonConverter',
@@ -75,7 +78,13 @@ export async function startConnect(
     if (problem !== undefined) throw new Error(`the plug-ins in ${path} cannot be loaded: ${problem}`)
   const worker: RunningWorker = await startWorker({
     platform,
-    plugins: [fileStreamSource, fileStreamSink, ...databasePlugins, ...locations.flatMap((location) => location.plugins), ...plugins],
+    plugins: [
+      fileStreamSource,
+      fileStreamSink,
+      ...databasePlugins,
+      ...locations.flatMap((location) => location.plugins),
+      ...plugins,
+    ],
     properties,
   })
   return {

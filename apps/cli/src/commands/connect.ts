@@ -37,7 +37,10 @@ Examples:
     .description('Create an npm package with a working plug-in and tests, as a starting point for your own.')
     .argument('<package>', 'the package name')
     .addOption(
-      new Option('--kind <kind>', 'a sink reads from topics; a source writes to them; a transform changes records on the way')
+      new Option(
+        '--kind <kind>',
+        'a sink reads from topics; a source writes to them; a transform changes records on the way',
+      )
         .choices(['sink', 'source', 'transform'])
         .makeOptionMandatory(),
     )

@@ -47,7 +47,10 @@ export interface TaskContext extends ConnectorContext {
   reportWait?(reason: string | null): void
 }
 
-/** A task's context with the members that are optional only because a test may leave them out. */
+/**
+ * A task's context with the members that every worker provides.
+ * `sinkContext` and `sourceContext` have only those that a test passes.
+ */
 export type WorkerProvided<Context extends TaskContext> = Context &
   Required<Pick<TaskContext, 'reportGap' | 'notes' | 'reportWait'>>
 

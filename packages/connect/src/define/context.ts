@@ -5,7 +5,6 @@
 import { silentLogger } from '@ottla/client/parts'
 import { type Logger, MetricRegistry, type Platform } from '@ottla/platform'
 import { nodePlatform } from '@ottla/platform/node'
-import type { SourcePosition } from '../record.ts'
 import type { ConnectorContext, SinkContext, SourceContext } from './connector.ts'
 
 const ignore = () => {}
@@ -31,18 +30,9 @@ export function connectorContext(given: Partial<ConnectorContext> = {}): Connect
   }
 }
 
-function taskMembers() {
-  const stored = new Map<string, SourcePosition>()
-  const notes = {
-    read: async (name: string) => stored.get(name) ?? null,
-    store: async (name: string, note: SourcePosition) => void stored.set(name, note),
-  }
-  return { taskId: 0, notes, reportGap: ignore, reportWait: ignore }
-}
-
 /** Creates a SourceContext for running a task without a worker. By default, there are no stored offsets. */
 export function sourceContext(given: Partial<SourceContext> = {}): SourceContext {
-  return { ...taskMembers(), offsetOf: async () => null, ...connectorContext(given) }
+  return { taskId: 0, offsetOf: async () => null, ...connectorContext(given) }
 }
 
 /**
@@ -51,7 +41,7 @@ export function sourceContext(given: Partial<SourceContext> = {}): SourceContext
  */
 export function sinkContext(given: Partial<SinkContext> = {}): SinkContext {
   return {
-    ...taskMembers(),
+    taskId: 0,
     canReportErrors: given.reportError !== undefined,
     reportError: (_record, error) => Promise.reject(error),
     seek: ignore,

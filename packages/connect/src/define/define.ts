@@ -114,7 +114,10 @@ export interface SinkDefinition<Shape extends SettingsShape, Key = ConnectValue,
   /** See `SinkPlugin`. */
   readonly handlesFailures?: boolean
   /** Starts one task with its parsed settings. An error fails the task. */
-  start(settings: SettingsOf<Shape>, context: WorkerProvided<SinkContext>): SinkTaskDefinition<Key, Value> | Promise<SinkTaskDefinition<Key, Value>>
+  start(
+    settings: SettingsOf<Shape>,
+    context: WorkerProvided<SinkContext>,
+  ): SinkTaskDefinition<Key, Value> | Promise<SinkTaskDefinition<Key, Value>>
 }
 
 /**
@@ -192,7 +195,10 @@ export function defineSink<Shape extends SettingsShape, Key = ConnectValue, Valu
     ...(handlesFailures && { handlesFailures }),
     ...(applies && { applies: (properties) => applies(parseSettings(settings, base.config, properties)) }),
     startTask: async (properties, context) =>
-      (await start(parseSettings(settings, base.config, properties), context as WorkerProvided<SinkContext>)) as SinkTask,
+      (await start(
+        parseSettings(settings, base.config, properties),
+        context as WorkerProvided<SinkContext>,
+      )) as SinkTask,
   }
   return withOriginal(plugin, definition.original)
 }
@@ -330,7 +336,8 @@ export function defineTransform<Shape extends SettingsShape>(
     rejectSettings(findRejectedSettings({ config, original }, properties))
     return parseSettings(settings, config, properties)
   }
-  if (!('create' in definition)) return { ...base, create: (given: Properties) => createMapper(definition, parse(given)) }
+  if (!('create' in definition))
+    return { ...base, create: (given: Properties) => createMapper(definition, parse(given)) }
   return {
     ...base,
     create: (given: Properties, logger: Logger = silentLogger) => {

@@ -10,7 +10,9 @@ import {
   TypedNumber,
 } from '@ottla/connect-data'
 
-const readJson = new JsonValueReader({ replacesNull: false, keepsLargeIntegers: true, keepsNumbers: true }).readerOf(null)
+const readJson = new JsonValueReader({ replacesNull: false, keepsLargeIntegers: true, keepsNumbers: true }).readerOf(
+  null,
+)
 
 /**
  * Returns a copy of a value without Connect's wrappers: numbers are plain, structs are objects, and JSON that a schema
@@ -22,7 +24,9 @@ export function toOrdinary(value: ConnectValue, schema: ConnectSchema | null | u
   if (value instanceof TypedNumber) return Number(value)
   if (Array.isArray(value)) return value.map((item) => toOrdinary(item, schema?.valueSchema))
   if (value instanceof Map)
-    return new Map([...value].map(([key, item]) => [toOrdinary(key, schema?.keySchema), toOrdinary(item, schema?.valueSchema)]))
+    return new Map(
+      [...value].map(([key, item]) => [toOrdinary(key, schema?.keySchema), toOrdinary(item, schema?.valueSchema)]),
+    )
   if (!isPlainObject(value)) return value
   const copy = {}
   for (const [index, [name, item]] of Object.entries(value).entries()) {

@@ -10,12 +10,15 @@ import { defineSink, defineSource, defineTransform } from './define.ts'
 import type { TransformResult } from './record-mapper.ts'
 
 const json = converters.get('org.apache.kafka.connect.json.JsonConverter')!.create({ 'schemas.enable': 'false' })
-const order = schemas.struct({ id: schemas.int32(), total: schemas.decimal(2), note: schemas.string() }, { name: 'Order' })
+const order = schemas.struct(
+  { id: schemas.int32(), total: schemas.decimal(2), note: schemas.string() },
+  { name: 'Order' },
+)
 const placed = { id: 1, total: new Decimal(990n, 2), note: 'n' }
 
-async function open(change: (value: object) => TransformResult, fields = {}) {
+async function open(change: (value: object) => TransformResult, fields?: Record<string, ConnectSchema>) {
   const start = () => ({ transform: ({ value }: ConnectRecord<unknown, object>) => change(value) })
-  const mapper = defineTransform({ name: 'T', settings: {}, fields, start }).create({})
+  const mapper = defineTransform({ name: 'T', settings: {}, ...(fields && { fields }), start }).create({})
   const context = connectorContext()
   await mapper.open(context)
   return async (value: ConnectValue, valueSchema: ConnectSchema | null) => {
@@ -25,7 +28,8 @@ async function open(change: (value: object) => TransformResult, fields = {}) {
   }
 }
 
-const typesOf = ({ fields }: ConnectSchema) => fields!.map(({ name, schema }) => `${name} ${schema.type}${schema.optional ? '?' : ''}`)
+const typesOf = ({ fields }: ConnectSchema) =>
+  fields!.map(({ name, schema }) => `${name} ${schema.type}${schema.optional ? '?' : ''}`)
 
 test('keeps the schema of a value that still fits it', async () => {
   const map = await open((value) => ({ value: { ...value, id: 2 } }))
@@ -33,10 +37,25 @@ test('keeps the schema of a value that still fits it', async () => {
 })
 
 test('follows added, removed, widened and emptied fields, with one schema object for equal results', async () => {
-  const added = { id: 2 ** 40, total: placed.total, rank: 3, at: new Date(0), lines: [{ sku: 'a' }, { gift: true }], visits: 4 }
+  const added = {
+    id: 2 ** 40,
+    total: placed.total,
+    rank: 3,
+    at: new Date(0),
+    lines: [{ sku: 'a' }, { gift: true }],
+    visits: 4,
+  }
   const map = await open(() => ({ value: added }), { visits: schemas.int32() })
   const { schema, written } = await map(placed, order)
-  expect([schema.name, ...typesOf(schema)]).toEqual(['Order', 'id float64?', 'total bytes', 'visits int32', 'rank float64?', 'at int64?', 'lines array?'])
+  expect([schema.name, ...typesOf(schema)]).toEqual([
+    'Order',
+    'id float64?',
+    'total bytes',
+    'visits int32',
+    'rank float64?',
+    'at int64?',
+    'lines array?',
+  ])
   expect(written).toMatchObject({ id: 2 ** 40, rank: 3 })
   expect(written.lines).toEqual(added.lines)
   expect((await map(placed, order)).schema).toBe(schema)
@@ -46,7 +65,12 @@ test('gives a null the type that its field had before', async () => {
   const points = [null, 7, null]
   const map = await open((value) => ({ value: { ...value, note: null, points: points.shift() } }))
   const found = []
-  for (let count = 0; count < 3; count++) found.push(typesOf((await map(placed, order)).schema).slice(2).join())
+  for (let count = 0; count < 3; count++)
+    found.push(
+      typesOf((await map(placed, order)).schema)
+        .slice(2)
+        .join(),
+    )
   expect(found).toEqual(['note string?,points string?', 'note string?,points float64?', 'note string?,points float64?'])
 })
 
@@ -132,7 +156,10 @@ async function startSink(simulated: SimulatedConnect, identifiesByOffset: boolea
       put: (records) => void seen.push(...records.map(({ topic, value }) => `${topic} ${value}`)),
     }),
   })
-  await simulated.client.produce('in', values.map((value) => ({ value })))
+  await simulated.client.produce(
+    'in',
+    values.map((value) => ({ value })),
+  )
   const { herder } = await simulated.start('worker', [sink, plugin])
   const settings = { topics: 'in', defaults: 'safe-v2', 'errors.deadletterqueue.topic.name': 'dead', ...chain }
   await herder.putConnector('s', { 'connector.class': 'S', ...settings })
@@ -146,12 +173,17 @@ test("a sink keeps its partitions while a transform's service is down for longer
     await simulated.world.sleep(360_000)
     calls.isDown = false
     await simulated.eventually(async () => expect((await herder.offsets('s'))[0]?.offset).toEqual({ kafka_offset: 6 }))
-    expect([seen, await simulated.values('dead')]).toEqual([['open', ...expected.map((value) => `out ${value}`)], ['3']])
+    expect([seen, await simulated.values('dead')]).toEqual([
+      ['open', ...expected.map((value) => `out ${value}`)],
+      ['3'],
+    ])
   }))
 
 test('fails a sink that would keep only one of the records with the same offset', () =>
   simulateConnect(async (simulated) => {
     const { seen, herder } = await startSink(simulated, true)
-    await simulated.eventually(() => expect(herder.status('s')?.tasks[0]?.trace).toContain('several records of in-0, offset 3'))
+    await simulated.eventually(() =>
+      expect(herder.status('s')?.tasks[0]?.trace).toContain('several records of in-0, offset 3'),
+    )
     expect(seen).toEqual(['open'])
   }))

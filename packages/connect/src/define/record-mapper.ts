@@ -45,7 +45,8 @@ export function createMapper<Settings>(
   let task: TransformTask | undefined
 
   function applyChanges<R extends ConnectRecord>(record: R, changes: RecordChanges): R {
-    if (!isPlainObject(changes as unknown)) throw new TypeError(`the transform returned a ${typeof changes}. ${EXPECTED}`)
+    if (!isPlainObject(changes as unknown))
+      throw new TypeError(`the transform returned a ${typeof changes}. ${EXPECTED}`)
     const changed: Record<string, unknown> = { ...(record as object) }
     for (const [name, part] of Object.entries(changes)) {
       if (!(name in record)) throw new TypeError(`the transform returned the unknown property ${name}. ${EXPECTED}`)
@@ -54,7 +55,10 @@ export function createMapper<Settings>(
       if (part === undefined) throw new TypeError(`the transform returned undefined as the record's ${name}`)
       changed[name] = part
     }
-    for (const [name, follower] of [['key', keys], ['value', values]] as const) {
+    for (const [name, follower] of [
+      ['key', keys],
+      ['value', values],
+    ] as const) {
       const schema = record[`${name}Schema`]
       if (name in changes && changed[`${name}Schema`] === schema)
         changed[`${name}Schema`] = follower.follow(changes[name] as ConnectValue, schema)

@@ -65,7 +65,10 @@ function describePresent(values: readonly ConnectValue[], hints: readonly Connec
   if (values.length === 0) return hints.find((hint) => !placeholders.has(hint)) ?? createPlaceholder()
   if (values.every(Array.isArray)) {
     const lists = hints.filter(({ type }) => type === 'array')
-    const item = describe(values.flat(), lists.map(({ valueSchema }) => valueSchema))
+    const item = describe(
+      values.flat(),
+      lists.map(({ valueSchema }) => valueSchema),
+    )
     return lists[0] === undefined ? schemas.array(item, optional) : derive(lists[0], { valueSchema: item })
   }
   if (values.every((value) => isPlainObject(value) || value instanceof Map)) return describeObjects(values, hints)
@@ -83,8 +86,14 @@ function describeObjects(values: readonly ConnectValue[], hints: readonly Connec
   )
   const map = first?.type === 'map' ? first : schemas.map(null, null, optional)
   return derive(map, {
-    keySchema: describe(entries.map(([key]) => key), [map.keySchema ?? schemas.string()]),
-    valueSchema: describe(entries.map(([, item]) => item), [map.valueSchema]),
+    keySchema: describe(
+      entries.map(([key]) => key),
+      [map.keySchema ?? schemas.string()],
+    ),
+    valueSchema: describe(
+      entries.map(([, item]) => item),
+      [map.valueSchema],
+    ),
   })
 }
 
@@ -97,7 +106,10 @@ function describeStruct(values: readonly Fields[], hints: readonly ConnectSchema
   const fields: Field[] = []
   for (const name of new Set([...(base?.fields ?? []).filter(isKept).map(({ name }) => name), ...present])) {
     const items = values.map((value) => getOwn(value, name))
-    const schema = describe(items, known.map((byName) => byName.get(name)?.schema))
+    const schema = describe(
+      items,
+      known.map((byName) => byName.get(name)?.schema),
+    )
     if (schema === null || name === '') return null
     const field = known[0]?.get(name)
     const mayBeAbsent = items.includes(undefined) && detailsOf(schema)?.json === undefined
@@ -127,7 +139,10 @@ function infer(values: readonly ConnectValue[]): ConnectSchema | null {
   if (kinds.size > 1) return null
   if (kind === 'date') return schemas.timestamp(optional)
   if (kind === 'decimal')
-    return schemas.decimal(values.reduce((scale: number, value) => Math.max(scale, (value as Decimal).scale), 0), optional)
+    return schemas.decimal(
+      values.reduce((scale: number, value) => Math.max(scale, (value as Decimal).scale), 0),
+      optional,
+    )
   return kind !== undefined && kind in schemas ? { type: kind as ConnectSchema['type'], ...optional } : null
 }
 

@@ -48,7 +48,11 @@ export async function discoverPlugins({ logger, ...places }: DiscoveryOptions): 
 }
 
 /** Like `discoverPlugins`, but returns the result for each location instead of logging it. */
-export async function searchPlugins({ paths, from, onFile }: Omit<DiscoveryOptions, 'logger'>): Promise<PluginLocation[]> {
+export async function searchPlugins({
+  paths,
+  from,
+  onFile,
+}: Omit<DiscoveryOptions, 'logger'>): Promise<PluginLocation[]> {
   const outcomes: PluginLocation[] = []
   const orNote = async <T>(path: string, work: () => T[] | Promise<T[]>): Promise<T[]> => {
     try {

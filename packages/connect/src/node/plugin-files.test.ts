@@ -15,7 +15,9 @@ import { suffix } from './suffix.ts'
 export default defineTransform({ name: 'Suffix', settings: {}, start: () => ({ transform: ({ value }) => ({ value: value + suffix }) }) })`
 const PATIENCE = { timeout: 30_000 }
 
-test('runs an edit of an imported file, and keeps the old code if a file does not load', { timeout: 120_000 }, async () => {
+test('runs an edit of an imported file, and keeps the old code if a file does not load', {
+  timeout: 120_000,
+}, async () => {
   const folder = temporaryDirectory(onTestFinished)
   const edit = (text: string) => writeFileSync(join(folder, 'suffix.ts'), text)
   writeFileSync(join(folder, 'transform.ts'), TRANSFORM)
@@ -23,7 +25,9 @@ test('runs an edit of an imported file, and keeps the old code if a file does no
   const { bootstrap, stop } = await startDiskBroker({ settings: smallBroker })
   onTestFinished(stop)
   const [seen, error] = [[] as unknown[], vi.fn()]
-  const start = vi.fn(() => ({ put: (records: readonly { value: unknown }[]) => void seen.push(...records.map(({ value }) => value)) }))
+  const start = vi.fn(() => ({
+    put: (records: readonly { value: unknown }[]) => void seen.push(...records.map(({ value }) => value)),
+  }))
   const pluginFiles = new PluginFiles({ paths: [folder], logger: { ...defaultPlatform().logger, error } })
   await using client = await connect({ bootstrapServers: bootstrap })
   await using worker = await startWorker({
@@ -37,7 +41,12 @@ test('runs an edit of an imported file, and keeps the old code if a file does no
     await expect.poll(() => seen, PATIENCE).toContain(expected)
   }
   await client.admin.createTopic({ name: 'in', partitions: 1 })
-  await worker.herder.putConnector('s', { 'connector.class': 'Sink', topics: 'in', transforms: 't', 'transforms.t.type': 'Suffix' })
+  await worker.herder.putConnector('s', {
+    'connector.class': 'Sink',
+    topics: 'in',
+    transforms: 't',
+    'transforms.t.type': 'Suffix',
+  })
   await send('a', 'a1')
 
   edit('export const suffix = (')

@@ -28,7 +28,11 @@ export class PluginFiles {
   }
 
   /** Runs until the signal aborts. A file that does not load is logged, and its earlier plug-ins stay. */
-  async watch(clock: Clock, signal: AbortSignal, replace: (plugins: readonly AnyPlugin[]) => Promise<void>): Promise<void> {
+  async watch(
+    clock: Clock,
+    signal: AbortSignal,
+    replace: (plugins: readonly AnyPlugin[]) => Promise<void>,
+  ): Promise<void> {
     for (; !signal.aborted; await pause(clock, LOOK_EVERY_MS, signal)) {
       try {
         const files = [...this.#versions.keys(), ...this.#options.paths.flatMap(listTypeScriptFiles)]

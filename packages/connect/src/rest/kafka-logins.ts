@@ -1,11 +1,11 @@
 import type { Client } from '@ottla/client'
-import { PROBE_PATHS } from './results.ts'
 import { BrokerLogins, type LoginAccess } from '@ottla/http-logins'
 import { HttpError } from '@ottla/http-server'
 import { unauthorized } from '@ottla/http-server/api'
 import type { Clock } from '@ottla/platform'
 import type { Authenticate } from './mount-routes.ts'
 import { isOpenToNames, type Permission } from './name-permissions.ts'
+import { PROBE_PATHS } from './results.ts'
 
 /**
  * Authenticates callers of the Connect API as broker users. Connectors act with the worker's credentials, so callers

@@ -9,6 +9,7 @@ import { within } from '../runtime/waiting.ts'
 import { NotLeaderError } from '../worker/leader.ts'
 import { type PermissionsByName, serveByName } from './name-permissions.ts'
 import { originOf, PEER_HEADERS, type Peers } from './peers.ts'
+import { LIVE, PROBE_PATHS } from './results.ts'
 import { isTrue, type RestRequest, RestResponse, type Route, type Served } from './route.ts'
 import { ALGORITHM_HEADER, SIGNATURE_HEADER } from './signature.ts'
 

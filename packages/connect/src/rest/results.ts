@@ -13,7 +13,10 @@ const state = z.object({
   lag_ms: z.number().nullable().optional(),
   health: z
     .union([
-      z.object({ state: z.literal('working'), deadLetters: z.object({ count: z.int(), lastMs: z.number(), lastError: text }).optional() }),
+      z.object({
+        state: z.literal('working'),
+        deadLetters: z.object({ count: z.int(), lastMs: z.number(), lastError: text }).optional(),
+      }),
       z.object({ state: z.literal('waiting'), reason: text, sinceMs: z.number().nullable() }),
       z.object({ state: z.literal('stopped'), reason: text, remedy: text, isRequested: z.boolean().optional() }),
     ])

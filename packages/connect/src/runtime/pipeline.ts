@@ -261,7 +261,12 @@ function inTransform(loss: Gap | string, alias: string): Gap | string {
   return { ...loss, detail: `in the transform ${alias}, ${loss.detail}` }
 }
 
-function linkOf(plugins: Plugins, connector: Properties, alias: string, logger: Logger | undefined): Link<Transformation | RecordMapper> {
+function linkOf(
+  plugins: Plugins,
+  connector: Properties,
+  alias: string,
+  logger: Logger | undefined,
+): Link<Transformation | RecordMapper> {
   const { type, predicate, negate, ...properties } = withPrefix(connector, `transforms.${alias}.`)
   const plugin = knownPlugin(plugins.transformations, `transforms.${alias}.type`, type)
   const condition = parseConfig(conditionSettings, { predicate, negate })

@@ -5,7 +5,15 @@ import { type Properties, parseConfig } from '../config/config-def.ts'
 import { withPresentNames } from '../config/original-settings.ts'
 import { converters, headerConverters } from '../converters/index.ts'
 import type { SinkPlugin, SourcePlugin } from '../define/connector.ts'
-import type { ConverterPlugin, HeaderConverter, MapperPlugin, Plugin, Predicate, Transformation, TransformationPlugin } from '../plugin.ts'
+import type {
+  ConverterPlugin,
+  HeaderConverter,
+  MapperPlugin,
+  Plugin,
+  Predicate,
+  Transformation,
+  TransformationPlugin,
+} from '../plugin.ts'
 import { findPlugin } from '../plugin-name.ts'
 import { defaultsSetting, kindDefaults, stepDefaultsOf, withDefaults } from '../settings/defaults.ts'
 import { transformations } from '../transforms/index.ts'

@@ -187,7 +187,11 @@ export class TaskScope {
   /** Reports that the task retries a record instead of setting one more aside. */
   reportBadRecordLimit(waiter: 'call' | 'converter', error: unknown): void {
     const reason = `${this.badRecordsMax} consecutive records were set aside, so the next one is retried: ${messageOf(error)}`
-    this.waits.set(waiter, reason, 'Fix the cause. If the records really are bad, raise task.bad.records.consecutive.max')
+    this.waits.set(
+      waiter,
+      reason,
+      'Fix the cause. If the records really are bad, raise task.bad.records.consecutive.max',
+    )
     this.logger.error({ error }, 'stopped at a failing record, because too many before it were set aside')
   }
 

@@ -33,7 +33,8 @@ export class TaskWaits {
   set(waiter: (typeof WAITERS)[number], reason: string | null | undefined, remedy?: string): void {
     if (!reason && !this.#waits.delete(waiter)) return
     const nowMs = this.#clock.now()
-    if (reason) this.#waits.set(waiter, { reason, sinceMs: this.#waits.get(waiter)?.sinceMs ?? nowMs, ...(remedy && { remedy }) })
+    if (reason)
+      this.#waits.set(waiter, { reason, sinceMs: this.#waits.get(waiter)?.sinceMs ?? nowMs, ...(remedy && { remedy }) })
     const [shown] = WAITERS.flatMap((one) => {
       const wait = this.#waits.get(one)
       return wait === undefined || (one === 'order' && nowMs - wait.sinceMs < ORDER_QUIET_MS) ? [] : wait

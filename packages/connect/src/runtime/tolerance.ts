@@ -98,7 +98,8 @@ export class Tolerance<Item> {
     let groups = records.map((record) => record && [record])
     for (const mapper of pipeline.mappers) {
       const mapped = await this.#runMapper(mapper, items, groups, options)
-      const follow = (record: R) => (isSubstitute(record) ? record : (pipeline.transform(record, mapper.following) ?? []))
+      const follow = (record: R) =>
+        isSubstitute(record) ? record : (pipeline.transform(record, mapper.following) ?? [])
       groups =
         mapper.following.length === 0
           ? mapped
@@ -257,13 +258,15 @@ export class Tolerance<Item> {
       this.#scope.reportBadRecordLimit('converter', error)
       return delayAfter(failure, failureCount)
     }
-    if (isOutage) logger.warn({ stage: stage.name, error }, 'a converter or transform is unavailable; retrying the record')
+    if (isOutage)
+      logger.warn({ stage: stage.name, error }, 'a converter or transform is unavailable; retrying the record')
     const delayMaxMs = this.#config['errors.retry.delay.max.ms']
     // As in Kafka Connect, a delay above the maximum is replaced by a random one below it.
     const delayMs = backoffAfter(failureCount, { backoffMs: FIRST_RETRY_MS, backoffMaxMs: Infinity })
     let waitMs = delayMs > delayMaxMs ? context.platform.random.float() * delayMaxMs : delayMs
     if (failure.kind === 'login') waitMs = delayAfter(failure, failureCount)
-    else if (isOutage) waitMs = Math.min(delayAfter(failure, failureCount), Math.max(delayMaxMs, failure.retryAfterMs ?? 0))
+    else if (isOutage)
+      waitMs = Math.min(delayAfter(failure, failureCount), Math.max(delayMaxMs, failure.retryAfterMs ?? 0))
     const need =
       error instanceof Error && error.cause instanceof RegistryClientError ? 'needs the schema registry' : 'failed'
     waits.set('converter', `${stage.label} ${need}: ${failure.reason}`)

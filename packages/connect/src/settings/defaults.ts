@@ -37,10 +37,19 @@ const tolerance = { value: 'none', risk: 'A record that fails is skipped.' }
 export const kindDefaults: Readonly<Record<'source' | 'sink', DefaultsTables>> = {
   source: { 'safe-v1': { 'errors.tolerance': tolerance } },
   sink: {
- 'safe-v1': { 'errors.tolerance': { ...tolerance, unless: DEAD_LETTER_TOPIC } },
+    'safe-v1': { 'errors.tolerance': { ...tolerance, unless: DEAD_LETTER_TOPIC } },
     'safe-v2': {
-      'errors.tolerance': { value: 'all', onlyWith: DEAD_LETTER_TOPIC, alsoSafe: ['none'], risk: 'A bad record stops the task.' },
-      'errors.deadletterqueue.context.headers.enable': { value: true, onlyWith: DEAD_LETTER_TOPIC, risk: 'A dead letter names neither its error nor its topic, so it cannot be replayed.' },
+      'errors.tolerance': {
+        value: 'all',
+        onlyWith: DEAD_LETTER_TOPIC,
+        alsoSafe: ['none'],
+        risk: 'A bad record stops the task.',
+      },
+      'errors.deadletterqueue.context.headers.enable': {
+        value: true,
+        onlyWith: DEAD_LETTER_TOPIC,
+        risk: 'A dead letter names neither its error nor its topic, so it cannot be replayed.',
+      },
     },
   },
 }

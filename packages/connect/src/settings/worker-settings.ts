@@ -95,7 +95,11 @@ export const workerSettings = {
   ),
   defaults: defaultsSetting,
   ...taskSettings,
-  'plugin.path': optional('LIST', [], 'Directories that contain plug-ins, as npm packages, or as JavaScript or TypeScript files.'),
+  'plugin.path': optional(
+    'LIST',
+    [],
+    'Directories that contain plug-ins, as npm packages, or as JavaScript or TypeScript files.',
+  ),
   'plugin.watch': optional(
     'BOOLEAN',
     false,

@@ -126,7 +126,10 @@ export const taskTimeMetrics = table<JobRun>('connector-task', TASK, {
 
 /** These have the names of a consumer's handler metrics, so that one dashboard shows all of the user's code. */
 const handlerMetrics = table<TaskCounters>('consumer-handler', TASK, {
-  'duration-avg': ["The average duration in milliseconds of a call of `put` with records, or of a transform that has `start`.", average('handlerMs')],
+  'duration-avg': [
+    'The average duration in milliseconds of a call of `put` with records, or of a transform that has `start`.',
+    average('handlerMs'),
+  ],
   'duration-max': ['The longest such call.', max('handlerMs')],
   'duration-total': ['The sum of their durations.', (task) => task.summary('handlerMs').sum],
   'call-total': ['Their number.', (task) => task.summary('handlerMs').count],

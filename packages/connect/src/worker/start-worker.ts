@@ -69,7 +69,8 @@ export interface RunningWorker extends AsyncDisposable {
 export async function startWorker(options: WorkerOptions): Promise<RunningWorker> {
   const base = workerBase(options, options.platform ?? defaultPlatform())
   const files = base.config['plugin.watch'] ? options.pluginFiles : null
-  if (files === undefined) throw new ConfigError('plugin.watch is true, but this worker was started without pluginFiles')
+  if (files === undefined)
+    throw new ConfigError('plugin.watch is true, but this worker was started without pluginFiles')
   checkConverters(base)
   const shutdown = new Shutdown(base.platform)
   const stop = () => shutdown.run()
@@ -83,7 +84,9 @@ export async function startWorker(options: WorkerOptions): Promise<RunningWorker
     const { herder, url } = await Promise.race([start(base, { ...options, shutdown, onFailed }), rejected])
     if (files !== null) {
       const stopping = new AbortController()
-      const watching = files.watch(base.platform.clock, stopping.signal, (plugins) => herder.supervisor.replacePlugins(plugins))
+      const watching = files.watch(base.platform.clock, stopping.signal, (plugins) =>
+        herder.supervisor.replacePlugins(plugins),
+      )
       shutdown.add('plug-in files', () => {
         stopping.abort()
         return watching

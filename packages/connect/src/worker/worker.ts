@@ -8,6 +8,7 @@ import { workerRoutes } from '../rest/worker-routes.ts'
 import type { ConnectorPlugin } from '../runtime/plugins.ts'
 import { settingsOf } from '../settings/connector-settings.ts'
 import type { OffsetStore } from '../storage/offset-store.ts'
+import { transformations } from '../transforms/index.ts'
 import type { Herder } from './herder.ts'
 import { herderOnClient, RunningConnector } from './running-connector.ts'
 
@@ -40,7 +41,10 @@ export class ConnectWorker {
     this.herder = herderOnClient(options, [...options.connectors, ...(options.transformations ?? [])])
     const { plugins, configs } = this.herder.parts
     this.plugins = plugins.connectors
-    this.transformations = plugins.transformations
+    this.transformations = new Map([
+      ...transformations,
+      ...(options.transformations ?? []).map((one) => [one.className, one] as const),
+    ])
     this.offsets = options.offsets
     configs.onRecord((record) => {
       if (record.type === 'connector') this.#track(record.name, record.properties)

@@ -36,7 +36,7 @@ export function checkedSink<Shape extends SettingsShape>(
   definition: Omit<SinkDefinition<Shape>, 'version'> & Checks<Shape>,
 ): SinkPlugin {
   return defineSink({
-  handlesFailures: true,
+    handlesFailures: true,
     tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
     alterOffsets: () => true,
     ...definition,

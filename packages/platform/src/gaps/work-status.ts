@@ -4,7 +4,10 @@ import { defineMetrics } from '../metrics/metrics.ts'
 /** Whether a connector, task, query or link does its work. */
 export type WorkStatus =
   /** A Connect task has `deadLetters` if it has written any since it started. */
-  | { readonly state: 'working'; readonly deadLetters?: { readonly count: number; readonly lastMs: number; readonly lastError: string } }
+  | {
+      readonly state: 'working'
+      readonly deadLetters?: { readonly count: number; readonly lastMs: number; readonly lastError: string }
+    }
   /** It continues by itself when the reason is gone. `sinceMs` is null if the start of the wait is unknown. */
   | { readonly state: 'waiting'; readonly reason: string; readonly sinceMs: number | null }
   /** Somebody has to act. `isRequested` is set if a user has paused or stopped it. */

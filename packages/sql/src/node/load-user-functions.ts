@@ -15,7 +15,10 @@ import * as definitions from '../functions/user/define.ts'
 export async function loadUserFunctions(paths: readonly string[]): Promise<UserFunction[]> {
   // A function that several modules export is loaded once.
   const functions = new Map<UserFunction, string>()
-  const modules = new UserModules(async () => ({ sucrase: await import('sucrase'), provided: { '@ottla/sql': definitions } }))
+  const modules = new UserModules(async () => ({
+    sucrase: await import('sucrase'),
+    provided: { '@ottla/sql': definitions },
+  }))
   for (const path of paths) {
     let file = resolve(path)
     try {

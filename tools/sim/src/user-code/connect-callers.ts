@@ -11,7 +11,11 @@ function readHealth({ herder }: RunningWorker): ReturnType<Instance['health']> {
   if (health === undefined) return createHealth('starting', 'it is starting')
   if (health.state === 'stopped') return { ...createHealth('dead-letter-limit', health.reason), remedy: health.remedy }
   if (health.state === 'waiting')
-    return createHealth(/has not returned/.test(health.reason) ? 'slow-handler' : 'outage', health.reason, health.sinceMs ?? undefined)
+    return createHealth(
+      /has not returned/.test(health.reason) ? 'slow-handler' : 'outage',
+      health.reason,
+      health.sinceMs ?? undefined,
+    )
   const { deadLetters } = health
   return deadLetters === undefined ? WORKING : { ...WORKING, deadLetters, message: deadLetters.lastError }
 }
@@ -19,7 +23,10 @@ function readHealth({ herder }: RunningWorker): ReturnType<Instance['health']> {
 function formatMetrics(worker: RunningWorker): string {
   const samples = worker.metrics().snapshot()
   return samples
-    .map(({ name, labels, value }) => `${name}{${Object.entries(labels).map(([key, text]) => `${key}="${text}"`)}} ${value}`)
+    .map(
+      ({ name, labels, value }) =>
+        `${name}{${Object.entries(labels).map(([key, text]) => `${key}="${text}"`)}} ${value}`,
+    )
     .join('\n')
     .replaceAll('name="g/0"', 'name="g"')
 }
@@ -39,6 +46,7 @@ function startConnector(stage: Stage, code: UserCode, plugins: AnyPlugin[], sett
     const worker = await startWorker({ plugins, platform, rest: false, properties })
     await worker.herder.putConnector('g', {
       'connector.class': 'Sink',
+      defaults: 'safe-v2',
       topics: 'b',
       'consumer.override.group.id': 'g',
       'errors.deadletterqueue.topic.name': code.onFailure.deadLetterTopic,
@@ -73,7 +81,11 @@ export const connectCallers: readonly ContractCaller[] = [
     hasBatches: true,
     start(stage, code) {
       const put = async (records: readonly ConnectRecord[], { signal }: CallContext) => {
-        if (records.length > 0) await code.handle(records.map(({ value }) => Number(value)), signal)
+        if (records.length > 0)
+          await code.handle(
+            records.map(({ value }) => Number(value)),
+            signal,
+          )
       }
       return startConnector(stage, code, [defineSink({ name: 'Sink', settings: {}, start: () => ({ put }) })], {})
     },
@@ -84,7 +96,8 @@ export const connectCallers: readonly ContractCaller[] = [
     hasBatches: false,
     repeatsAfterStop: true,
     start(stage, code) {
-      const transform = ({ value }: ConnectRecord, { signal }: CallContext) => code.handle([Number(value)], signal).then(() => ({}))
+      const transform = ({ value }: ConnectRecord, { signal }: CallContext) =>
+        code.handle([Number(value)], signal).then(() => ({}))
       const plugins = [
         defineSink({ name: 'Sink', settings: {}, start: () => ({ put: () => {} }) }),
         defineTransform({ name: 'Lookup', settings: {}, start: () => ({ transform }) }),

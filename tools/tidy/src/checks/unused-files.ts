@@ -39,6 +39,8 @@ function isEntry(path: string, member: string | undefined): boolean {
   if (member === undefined) return true
   const inside = path.slice(member.length + 1)
   if (['packages/console-page/src/main.ts', 'tools/workspace/src/tiers/main.ts'].includes(path)) return true
+  // A Connect worker loads these through plugin.path.
+  if (member.startsWith('examples/') && inside.startsWith('src/plugins/')) return true
   if (path.startsWith('apps/')) return /^src\/[\w-]*main\.ts$|^src\/tasks\.ts$/.test(inside)
   if (path.startsWith('tools/') || path.startsWith('examples/')) return /^src\/[\w-]+\.ts$/.test(inside)
   return false

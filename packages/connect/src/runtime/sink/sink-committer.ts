@@ -22,7 +22,11 @@ export class SinkCommitter {
    * Returns the partitions whose offsets may be committed. If the flush fails, all records since the last flush are
    * redelivered, and `onFailed` is called.
    */
-  async flush(task: SinkTask, partitions: readonly SinkPartition[], onFailed?: (error: unknown) => Promise<void>): Promise<SinkPartition[]> {
+  async flush(
+    task: SinkTask,
+    partitions: readonly SinkPartition[],
+    onFailed?: (error: unknown) => Promise<void>,
+  ): Promise<SinkPartition[]> {
     const { counters, logger } = this.#scope
     const offsets = partitions.map((state) => ({ ...nameOf(state), offset: state.taken }))
     try {

@@ -131,7 +131,9 @@ export class SinkConsumer {
     return {
       'session.timeout.ms': Math.max(SESSION_MS, Number(spec.worker['session.timeout.ms']) || 0),
       // A static member gets its partitions back at once after an edit. An empty group would wait three seconds.
-      ...(config['plugin.watch'] && { 'group.instance.id': `${spec.connectorName.replace(/[^\w.-]/g, '_').slice(0, 200)}-${spec.taskId}` }),
+      ...(config['plugin.watch'] && {
+        'group.instance.id': `${spec.connectorName.replace(/[^\w.-]/g, '_').slice(0, 200)}-${spec.taskId}`,
+      }),
     }
   }
 }

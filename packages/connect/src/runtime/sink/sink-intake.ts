@@ -53,7 +53,10 @@ export class SinkIntake {
     this.#writeDeadLetter = await openDeadLetters(this.scope)
   }
 
-  async convert(consumed: readonly ConsumedRecord[], isDropped?: (raw: ConsumedRecord) => boolean): Promise<SinkRecord[]> {
+  async convert(
+    consumed: readonly ConsumedRecord[],
+    isDropped?: (raw: ConsumedRecord) => boolean,
+  ): Promise<SinkRecord[]> {
     const { substitute } = this
     const converted = await this.#convert(consumed, { substitute, isDropped })
     await this.settle()
@@ -89,7 +92,10 @@ export class SinkIntake {
     if (this.#writeDeadLetter !== undefined) this.#originals.set(record, consumed)
   }
 
-  async #convert(consumed: readonly ConsumedRecord[], options: BatchOptions<ConsumedRecord, SinkRecord | null>): Promise<SinkRecord[]> {
+  async #convert(
+    consumed: readonly ConsumedRecord[],
+    options: BatchOptions<ConsumedRecord, SinkRecord | null>,
+  ): Promise<SinkRecord[]> {
     const decoded = await this.#tolerance.convertAll(consumed, (raw) => this.decoder.decode(raw), options)
     const records: SinkRecord[] = []
     const keep = (record: SinkRecord | null, index: number) => {

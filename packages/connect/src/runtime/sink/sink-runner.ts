@@ -76,7 +76,10 @@ export class SinkRunner implements SinkParts {
     }
     await scope.attempt('close', () =>
       this.#mutex.runExclusive(() =>
-        this.#close(this.partitions.all, scope.isClosed || scope.isBroken || this.#writer.isSuspect ? 'lost' : 'revoked'),
+        this.#close(
+          this.partitions.all,
+          scope.isClosed || scope.isBroken || this.#writer.isSuspect ? 'lost' : 'revoked',
+        ),
       ),
     )
     await scope.attempt('stop', () => scope.call('stop', () => this.task.stop?.()))
@@ -282,7 +285,10 @@ export class SinkRunner implements SinkParts {
       throw new RetriableError(`the offset of ${wanted.topic}-${wanted.partition} could not be committed`)
   }
 
-  async #flush(partitions: readonly SinkPartition[], onFailed?: (error: unknown) => Promise<void>): Promise<SinkPartition[]> {
+  async #flush(
+    partitions: readonly SinkPartition[],
+    onFailed?: (error: unknown) => Promise<void>,
+  ): Promise<SinkPartition[]> {
     if (partitions.length === 0) return []
     const flushed = await this.#committer.flush(this.task, partitions, onFailed)
     return (await this.#positions.intake.settle()) ? flushed : []

@@ -17,14 +17,19 @@ async function run(
   settings: Properties,
   more: Partial<SinkPlugin> = {},
 ) {
-  await client.produce('in', LETTERS.map((value) => ({ value })))
+  await client.produce(
+    'in',
+    LETTERS.map((value) => ({ value })),
+  )
   const written = new Set<unknown>()
   const write: Write = (values) => {
     const error = values.length > 0 && findError(values)
     if (error) throw error
     for (const value of values) written.add(value)
   }
-  const { herder } = await start('worker', [{ ...defineSink({ name: 'Own', settings: {}, start: () => create(write) }), ...more }])
+  const { herder } = await start('worker', [
+    { ...defineSink({ name: 'Own', settings: {}, start: () => create(write) }), ...more },
+  ])
   await herder.putConnector('s', { 'connector.class': 'Own', topics: 'in', ...settings })
   return {
     written: () => [...written].join(''),
@@ -53,7 +58,8 @@ const buffering =
     }
   }
 
-const rejects = (values: readonly unknown[]) => values.some((value) => value === 'b' || value === 'h') && new DataError('no such customer')
+const rejects = (values: readonly unknown[]) =>
+  values.some((value) => value === 'b' || value === 'h') && new DataError('no such customer')
 const inPairs = { 'consumer.override.max.poll.records': '2' }
 
 test.each([
@@ -66,7 +72,8 @@ test.each([
     const { written, committed, task } = await run(simulated, create, rejects, { ...tolerant, ...inPairs })
     await simulated.eventually(async () => expect(await committed()).toBe(10))
     expect([written(), await simulated.values('dead')]).toEqual(['acdefgij', ['b', 'h']])
-    expect(task()?.health).toMatchObject({ state: 'working', deadLetters: { count: 2, lastError: 'no such customer' } })
+    const deadLetters = { count: 2, lastError: 'no such customer' }
+    await simulated.eventually(() => expect(task()?.health).toMatchObject({ state: 'working', deadLetters }))
   }),
 )
 
@@ -74,11 +81,19 @@ test.each([
   ['errors are not tolerated', {}, {}, direct, 'The sink failed at in-0, offset 1: no such customer'],
   ['nothing would keep it', { 'errors.tolerance': 'all' }, {}, direct, 'set errors.deadletterqueue.topic.name'],
   ['the sink handles its failures', tolerant, { handlesFailures: true }, direct, 'no such customer'],
-  ['the task has preCommit', tolerant, {}, (write: Write) => ({ ...direct(write), preCommit: () => [] }), 'context.reportError'],
+  [
+    'the task has preCommit',
+    tolerant,
+    {},
+    (write: Write) => ({ ...direct(write), preCommit: () => [] }),
+    'context.reportError',
+  ],
 ])('a bad record fails the task if %s', (_name, settings, more, create, message) =>
   simulateConnect(async (simulated) => {
     const { committed, task } = await run(simulated, create, rejects, settings, more)
-    await simulated.eventually(() => expect(task()).toMatchObject({ state: 'FAILED', trace: expect.stringContaining(message) }))
+    await simulated.eventually(() =>
+      expect(task()).toMatchObject({ state: 'FAILED', trace: expect.stringContaining(message) }),
+    )
     expect(await committed()).toBeLessThan(2)
   }),
 )

@@ -80,7 +80,12 @@ export class SinkWriter {
   drop(keys: ReadonlySet<string>): void {
     const isKept = (record: SinkRecord) => !keys.has(originOf(record))
     if (this.#schedule.listItems().flat().every(isKept)) return
-    this.add(this.#schedule.remove(() => true).flat().filter(isKept))
+    this.add(
+      this.#schedule
+        .remove(() => true)
+        .flat()
+        .filter(isKept),
+    )
   }
 
   /** Makes one call, and returns the records that the task has accepted, or undefined if the call has failed. */
@@ -89,7 +94,8 @@ export class SinkWriter {
     // The runner keeps the time of a retry, because a connector's settings can choose it.
     const call = this.#schedule.next(Infinity)
     const records = call === undefined ? [] : call.items.length === 1 ? call.items[0]! : call.items.flat()
-    const flushes = slot.buffering === 'flush' && partitions.all.some(({ taken, suspectUntil = 0 }) => taken < suspectUntil)
+    const flushes =
+      slot.buffering === 'flush' && partitions.all.some(({ taken, suspectUntil = 0 }) => taken < suspectUntil)
     try {
       if (slot.isRetired) {
         await slot.start()
@@ -132,7 +138,9 @@ export class SinkWriter {
     const { task } = slot
     // An idle task's calls would dilute the handler metrics.
     await scope.call('put', () =>
-      records.length === 0 ? task.put(records, { signal: scope.closing }) : scope.handle('put', (call) => task.put(records, call)),
+      records.length === 0
+        ? task.put(records, { signal: scope.closing })
+        : scope.handle('put', (call) => task.put(records, call)),
     )
     if (!flushes) return
     const ends = findEnds(records)
@@ -164,7 +172,8 @@ export class SinkWriter {
     this.isSuspect = slot.buffering !== 'none'
     if (obstacle) throw finalError(`${messageOf(error).replace(/\.$/, '')}. ${obstacle}`, error)
     const hasBuffered = slot.buffering === 'flush' && !isFlushed
-    if (call === undefined && !(hasBuffered && partitions.all.some(({ taken, flushed }) => taken > flushed))) throw error
+    if (call === undefined && !(hasBuffered && partitions.all.some(({ taken, flushed }) => taken > flushed)))
+      throw error
     if (hasBuffered) {
       this.#cancel(call)
       await this.#searchBuffer()
@@ -199,7 +208,8 @@ export class SinkWriter {
       const failure = { kind: 'outage', error, isTimeout: true, retryAfterMs: 0 } as const
       this.#schedule.onFailed(call, failure, true, scope.clock.monotonicMs())
     } else this.#cancel(call)
-    if (error instanceof RetriableError) this.#backOff((failureCount) => scope.planRetry('put', error, failureCount, this.askedMs))
+    if (error instanceof RetriableError)
+      this.#backOff((failureCount) => scope.planRetry('put', error, failureCount, this.askedMs))
     else if (isRepeatable) await this.#awaitOutage(error)
     else {
       // A call that has timed out may still be running.
@@ -240,7 +250,8 @@ function groupByOrigin(records: Item): Item[] {
   const groups: SinkRecord[][] = []
   for (const record of records) {
     const [first] = groups.at(-1) ?? []
-    if (first?.originalOffset === record.originalOffset && originOf(first) === originOf(record)) groups.at(-1)!.push(record)
+    if (first?.originalOffset === record.originalOffset && originOf(first) === originOf(record))
+      groups.at(-1)!.push(record)
     else groups.push([record])
   }
   return groups

@@ -20,7 +20,9 @@ export async function startCheckBroker(): Promise<{ readonly bootstrap: string; 
     rmSync(directory, { recursive: true, force: true })
   }
   try {
-    const { config } = parseBrokerConfig(new Map([...singleNodeSettings, ...Object.entries(SETTINGS), ['log.dirs', directory]]))
+    const { config } = parseBrokerConfig(
+      new Map([...singleNodeSettings, ...Object.entries(SETTINGS), ['log.dirs', directory]]),
+    )
     assert(config !== undefined, "the settings of a check's broker are valid")
     const broker = await Broker.start({ platform, config, unformatted: 'format' })
     return { bootstrap: `127.0.0.1:${broker.listeners[0]!.port}`, stop: () => broker.stop().finally(release) }

@@ -1,3 +1,4 @@
+// @module-tag slow
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -161,6 +162,19 @@ test.each([
   const start = (): SinkTask => ({ put: (records) => (store.isDown ? fail(error) : store.write(records)) })
   const prepare = () => ({ properties, written: () => store.ids, outage })
   expect((await check(start, 'retry', { prepare })).problems).toEqual([])
+})
+
+test('reads the system only between calls', async () => {
+  const ids: number[] = []
+  let isWriting = false
+  const put: SinkTask['put'] = async (records) => {
+    isWriting = true
+    for (let turn = 0; turn < 200; turn++) await new Promise(setImmediate)
+    ids.push(...records.map(({ key }) => Number(key)))
+    isWriting = false
+  }
+  const prepare = () => ({ properties: {}, written: () => (isWriting ? fail(new Error('a partial write')) : ids) })
+  expect((await check(() => ({ put }), 'start and stop', { prepare })).problems).toEqual([])
 })
 
 test('reports a timer that outlives its task, but not one that is cleared', async () => {

@@ -41,16 +41,10 @@ const scenarios = {
   async retry(trial: SinkTrial) {
     if (trial.system.outage === undefined) throw new NotApplicable('the system has no outage function')
     const scene = await startWithRecords(trial)
-    await scene.deliver()
-    const { errorCount } = trial
-    const fail = async (isOver: () => boolean) => {
-      const hasFailed = () => trial.errorCount > errorCount || isOver()
-      for (let count = 0; count < OUTAGE_BATCHES_MAX && (count === 0 || !hasFailed()); count += 1) await scene.deliver(hasFailed)
-      scene.requestCommit()
-      const enough = trial.callCount + 3
-      await trial.becomes(() => trial.callCount >= enough || isOver())
-    }
-    await trial.throughOutage(fail, () => finish(scene))
+    // A failed flush has records delivered again, which would hide those that a failed put has lost.
+    await passOutage(scene, { batchesMax: OUTAGE_BATCHES_MAX, commits: false })
+    if (scene.buffers) await passOutage(scene, { batchesMax: 1, commits: true })
+    await finish(scene)
   },
 
   async tombstones(trial: SinkTrial) {
@@ -112,6 +106,28 @@ async function startWithRecords(trial: SinkTrial): Promise<SinkScene> {
   await scene.start()
   await scene.drain()
   return scene
+}
+
+async function passOutage(
+  scene: SinkScene,
+  { batchesMax, commits }: { batchesMax: number; commits: boolean },
+): Promise<void> {
+  const { trial } = scene
+  await scene.deliver()
+  const { errorCount } = trial
+  const fail = async (isOver: () => boolean) => {
+    const hasFailed = () => trial.errorCount > errorCount || isOver()
+    for (let count = 0; count < batchesMax && (count === 0 || !hasFailed()); count += 1) await scene.deliver(hasFailed)
+    if (!commits) return
+    scene.requestCommit()
+    await trial.becomes(hasFailed)
+  }
+  scene.skipsEmptyPuts = true
+  await trial.throughOutage(fail, async () => {
+    scene.skipsEmptyPuts = false
+    await scene.deliver()
+    await scene.drain()
+  })
 }
 
 async function finish(scene: SinkScene): Promise<void> {

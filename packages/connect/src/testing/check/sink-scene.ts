@@ -41,6 +41,10 @@ const changedSchema = schemas.struct(
 /** A sink in a worker, and its topic with two partitions. The worker commits only when the scenario asks for it, or at a stop. */
 export class SinkScene {
   readonly trial: SinkTrial
+  /** Whether the task has `flush` or `preCommit`. */
+  buffers = false
+  /** While an empty `put` fails, the worker would deliver no records. */
+  skipsEmptyPuts = false
   readonly #topic: string
   readonly #logs: readonly Entry[][] = PARTITIONS.map(() => [])
   /** The offset after the last record that `put` has accepted, by partition. */
@@ -104,13 +108,17 @@ export class SinkScene {
   async appendTombstone(): Promise<void> {
     const first = this.#logs[0]![0]!
     first.id = undefined
-    await this.trial.client.produce(this.#topic, [this.#add(0, undefined, { ...first.content, valueSchema: null, value: null })])
+    await this.trial.client.produce(this.#topic, [
+      this.#add(0, undefined, { ...first.content, valueSchema: null, value: null }),
+    ])
   }
 
   /** Adds records, and waits until `put` has accepted them, or until `isOver`. */
   async deliver(isOver = () => false): Promise<void> {
     await this.append()
-    await this.trial.becomes(() => isOver() || this.#logs.every((log, partition) => this.#accepted[partition] === log.length))
+    await this.trial.becomes(
+      () => isOver() || this.#logs.every((log, partition) => this.#accepted[partition] === log.length),
+    )
   }
 
   requestCommit(): void {
@@ -133,14 +141,17 @@ export class SinkScene {
       return (await this.verify()).every((offset, partition) => offset === this.#logs[partition]!.length)
     })
     if (isDrained) return
-    const reason = trial.errorCount > errorCount ? trial.lastError!.message : 'preCommit holds them back, or their partition stays paused'
+    const reason =
+      trial.errorCount > errorCount
+        ? trial.lastError!.message
+        : 'preCommit holds them back, or their partition stays paused'
     throw new Problem(`records were not committed within ${trial.timeoutMs} ms: ${reason}`)
   }
 
   /** Checks that the system has stored every committed record, because none of those is delivered again. Returns the offsets. */
   async verify(): Promise<number[]> {
     const committed = await this.#readCommitted()
-    const written = await this.trial.system.written()
+    const written = await this.trial.inspect(() => this.trial.system.written())
     const ids = this.#logs.flatMap((log, partition) => log.slice(0, committed[partition]).flatMap(({ id }) => id ?? []))
     const lost = ids.filter((id) => !written.includes(id)).sort((one, other) => one - other)
     if (lost.length > 0)
@@ -173,10 +184,14 @@ export class SinkScene {
       },
       startTask: async (properties, context) => {
         const task = await trial.startTask(() => plugin.startTask(properties, context), MEMBERS)
+        this.buffers = (task.flush ?? task.preCommit) !== undefined
         this.#contexts.set(context.taskId, context)
         const put: typeof task.put = async (records, call) => {
-          const ends = records.map(({ originalPartition, originalOffset }) => [originalPartition, originalOffset + 1] as const)
+          const ends = records.map(
+            ({ originalPartition, originalOffset }) => [originalPartition, originalOffset + 1] as const,
+          )
           context.timeout(PACE_MS)
+          if (records.length === 0 && this.skipsEmptyPuts) return
           await task.put(records, call)
           for (const [partition, end] of ends) this.#accepted[partition] = end
         }

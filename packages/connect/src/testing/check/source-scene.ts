@@ -77,12 +77,17 @@ export class SourceScene {
     return {
       ...plugin,
       startTask: async (properties, context) => {
-        const task = await trial.startTask(() => plugin.startTask(properties, context), ['poll', 'currentOffsets', 'commitRecord', 'commit'])
+        const task = await trial.startTask(
+          () => plugin.startTask(properties, context),
+          ['poll', 'currentOffsets', 'commitRecord', 'commit'],
+        )
         return {
           ...task,
           poll: async () => {
             const polled = (await task.poll()) ?? []
-            const mistake = Array.isArray(polled) ? polled.map(sourceRecord).map(findMistake).find(Boolean) : 'poll has to return an array of records'
+            const mistake = Array.isArray(polled)
+              ? polled.map(sourceRecord).map(findMistake).find(Boolean)
+              : 'poll has to return an array of records'
             if (mistake !== undefined) trial.problem ??= new Problem(mistake)
             const accepted = mistake === undefined ? polled.slice(0, this.acceptedMax) : []
             this.acceptedMax -= accepted.length
@@ -107,7 +112,10 @@ function findMistake({ topic, key, value, sourcePartition, sourceOffset }: Sourc
   if (value === null && key === null) return 'a tombstone has no key, so it deletes nothing'
   if (sourcePartition === null && sourceOffset !== null)
     return 'a record has a sourceOffset but no sourcePartition, so its offset is not stored'
-  const [name] = Object.entries({ sourcePartition, sourceOffset }).find(([, position]) => position !== null && !survivesJson(position)) ?? []
+  const [name] =
+    Object.entries({ sourcePartition, sourceOffset }).find(
+      ([, position]) => position !== null && !survivesJson(position),
+    ) ?? []
   return name && `${name} has to be an object of strings, numbers and booleans, because it is stored as JSON`
 }
 

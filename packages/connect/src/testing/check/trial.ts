@@ -58,6 +58,8 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   readonly #calls = new Set<RunningCall>()
   readonly #crashes: ((error: unknown) => void)[] = []
   readonly #closers: (() => Promise<unknown>)[] = []
+  /** Calls wait for this, so that the system is never read in the middle of a write. */
+  #inspection: Promise<unknown> | undefined
   #taskCount = 0
   #isRunning = false
 
@@ -85,7 +87,11 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
       plugins,
       platform: this.platform,
       rest: false,
-      properties: { 'bootstrap.servers': bootstrap, 'task.shutdown.graceful.timeout.ms': String(this.timeoutMs), ...settings },
+      properties: {
+        'bootstrap.servers': bootstrap,
+        'task.shutdown.graceful.timeout.ms': String(this.timeoutMs),
+        ...settings,
+      },
       guard: (onError, run) => {
         this.#crashes.push(onError)
         return run()
@@ -129,6 +135,7 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
 
   /** Makes a call that the worker has asked for, and passes its outcome on unchanged. */
   async observe<T>(name: string, work: () => T | Promise<T>): Promise<T> {
+    while (this.#inspection !== undefined) await this.#inspection
     const call = { name, sinceMs: this.platform.clock.monotonicMs() }
     this.#calls.add(call)
     try {
@@ -144,8 +151,21 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     }
   }
 
+  /** Reads a sink's system while no call of the sink runs. */
+  async inspect<T>(read: () => T | Promise<T>): Promise<T> {
+    const reading = this.becomes(() => this.#calls.size === 0).then(read)
+    this.#inspection = Promise.allSettled([reading]).then(() => {
+      this.#inspection = undefined
+    })
+    await this.#inspection
+    return reading
+  }
+
   /** Starts a task, and returns a copy of it whose methods are observed. */
-  async startTask<Task extends { stop?(): unknown }>(start: () => Promise<Task>, members: readonly (keyof Task & string)[]): Promise<Task> {
+  async startTask<Task extends { stop?(): unknown }>(
+    start: () => Promise<Task>,
+    members: readonly (keyof Task & string)[],
+  ): Promise<Task> {
     const task = await this.observe('start', start)
     this.#taskCount += 1
     const stop = () => this.observe('stop', () => task.stop?.()).finally(() => this.#taskCount--)
@@ -181,7 +201,10 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   }
 
   /** Polls a condition and returns whether it was met in time. Throws if a task fails or a call hangs meanwhile. */
-  async becomes(holds: () => boolean | Promise<boolean>, { timeoutMs = this.timeoutMs, needsCalls = true } = {}): Promise<boolean> {
+  async becomes(
+    holds: () => boolean | Promise<boolean>,
+    { timeoutMs = this.timeoutMs, needsCalls = true } = {},
+  ): Promise<boolean> {
     const { clock } = this.platform
     const enough = this.callCount + CALLS_MIN
     for (const endMs = clock.monotonicMs() + timeoutMs; ; await clock.sleep(LOOK_MS)) {
@@ -204,7 +227,9 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
       await recover()
     } catch (error) {
       if (causeOf(error) === undefined) throw error
-      throw new Problem(`${messageOf(error)}. An outage should be a RetriableError, or the connector needs defaults=safe-v2`)
+      throw new Problem(
+        `${messageOf(error)}. An outage should be a RetriableError, or the connector needs defaults=safe-v2`,
+      )
     }
   }
 

@@ -152,7 +152,10 @@ export class TaskRun extends JobRun {
     if (this.stopping.signal.aborted || (state === undefined && this.options.restart !== undefined)) return
     const { config, platform } = this.options.parts
     const found = state === 'PAUSED' ? undefined : this.#findWait()
-    const wait = found && { ...this.continueWait(found.reason, found.sinceMs), ...(found.remedy && { remedy: found.remedy }) }
+    const wait = found && {
+      ...this.continueWait(found.reason, found.sinceMs),
+      ...(found.remedy && { remedy: found.remedy }),
+    }
     const sinceMs = this.counters.get('callSinceMs')
     const isBlocked =
       this.#reportedWait === null && sinceMs > 0 && platform.clock.now() - sinceMs >= config['task.blocked.warn.ms']

@@ -1,7 +1,6 @@
 import { splitList } from '@ottla/platform'
 import { type Properties, validateConfig } from '../../config/config-def.ts'
 import { withPrefix } from '../../config/properties.ts'
-import type { TransformationPlugin } from '../../plugin.ts'
 import { findPlugin } from '../../plugin-name.ts'
 import { ALIASES_MAX, type Plugins } from '../../runtime/plugins.ts'
 
@@ -16,7 +15,7 @@ export function listWrittenTopics(plugins: Plugins, given: Properties): readonly
   const aliases = splitList(properties.transforms)
   const keepsTopic = (alias: string) => {
     const own = withPrefix(properties, `transforms.${alias}.`)
-    return findPlugin<TransformationPlugin>(plugins.transformations, own.type?.trim() ?? '')?.keepsTopic?.(own)
+    return findPlugin(plugins.transformations, own.type?.trim() ?? '')?.keepsTopic?.(own)
   }
   if (aliases.length > ALIASES_MAX || !aliases.every(keepsTopic)) return null
   if (validateConfig(plugin.config, properties).some(({ errors }) => errors.length > 0)) return null

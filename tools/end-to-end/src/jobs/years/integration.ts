@@ -40,7 +40,9 @@ async function startWorker(site: Site, name: string): Promise<void> {
 /** Returns JSON with sorted properties, because `jsonb` has an order of its own. */
 function toRow(order: Order): Row {
   const sort = (_name: string, part: unknown) =>
-    part?.constructor === Object ? Object.fromEntries(Object.entries(part).sort(([one], [other]) => one.localeCompare(other))) : part
+    part?.constructor === Object
+      ? Object.fromEntries(Object.entries(part).sort(([one], [other]) => one.localeCompare(other)))
+      : part
   return [order.id, JSON.stringify(order, sort)]
 }
 
@@ -66,19 +68,25 @@ async function start(site: Site, { oldCount = 3 } = {}) {
   /** Each order has two events. The CRM keeps the last that it gets, so a wrong order gives a wrong result. */
   const createEvents = (fields: Partial<Order> = {}, states = ['placed', 'paid']) => {
     count += 1
-    const lines = [{ sku: 'a', price: 9.9 }, { sku: '春', gift: true }].slice(0, count % 3)
+    const lines = [
+      { sku: 'a', price: 9.9 },
+      { sku: '春', gift: true },
+    ].slice(0, count % 3)
     const order = { id: `o-${count}`, customerId: count % CUSTOMER_COUNT, cents: count * 137, coupon: null, lines }
     const payloads = states.map((state) => JSON.stringify({ ...order, ...rules.fields, ...fields, state }))
     return payloads.map((payload) => `('order', '${order.id}', 'Changed', '${payload}')`)
   }
   const insert = async (events: readonly string[]) =>
-    void (await source.queryAsApplication(`INSERT INTO outbox (aggregatetype, aggregateid, type, payload) VALUES ${events}`))
+    void (await source.queryAsApplication(
+      `INSERT INTO outbox (aggregatetype, aggregateid, type, payload) VALUES ${events}`,
+    ))
   // These events are older than the job's first start.
   await insert(Array.from({ length: oldCount }, () => createEvents({}, ['paid'])).flat())
   await startBroker(site)
   await startWorker(site, 'worker')
   await site.run(APPLY)
-  const isGood = ({ customerId, cents }: Order) => !rules.isStrict || (customerId < CUSTOMER_COUNT && cents <= CENTS_MAX)
+  const isGood = ({ customerId, cents }: Order) =>
+    !rules.isStrict || (customerId < CUSTOMER_COUNT && cents <= CENTS_MAX)
   return {
     source,
     services: { customers, crm },
@@ -100,9 +108,14 @@ type IntegrationEvent = JobEvent<Awaited<ReturnType<typeof start>>>
 
 const runTest: IntegrationEvent = async ({ site }) => {
   const server = await startDatabaseServer(site)
-  await server.sql('postgres', `CREATE ROLE shop LOGIN REPLICATION PASSWORD '${PASSWORD}'; CREATE DATABASE shop OWNER shop;`)
+  await server.sql(
+    'postgres',
+    `CREATE ROLE shop LOGIN REPLICATION PASSWORD '${PASSWORD}'; CREATE DATABASE shop OWNER shop;`,
+  )
   await server.sql('shop', `SET ROLE shop; ${site.read('outbox.sql')}`)
-  await site.run(`TEST_DATABASE_URL=postgresql://shop:${PASSWORD}@127.0.0.1:${server.port}/shop node --test dist/crm-test.js`)
+  await site.run(
+    `TEST_DATABASE_URL=postgresql://shop:${PASSWORD}@127.0.0.1:${server.port}/shop node --test dist/crm-test.js`,
+  )
 }
 
 /** Breaks the transform's service, and then the sink's. */
@@ -184,7 +197,9 @@ export const integration: Job = {
     'new-field': cell(async ({ job }) => Object.assign(job.rules.fields, { channel: 'phone', tags: [1, 'a'] })),
     'new-field-default': cell(migrateOutbox(["ALTER TABLE outbox ADD channel text NOT NULL DEFAULT 'web'"])),
     'required-column': cell(migrateOutbox(requireColumn('outbox'))),
-    'wider-column': cell(migrateOutbox(['ALTER TABLE outbox ADD attempt int', 'ALTER TABLE outbox ALTER attempt TYPE bigint'])),
+    'wider-column': cell(
+      migrateOutbox(['ALTER TABLE outbox ADD attempt int', 'ALTER TABLE outbox ALTER attempt TYPE bigint']),
+    ),
     'replaced-column': cell(migrateOutbox(replaceColumn('outbox', 'type'))),
     'more-partitions': cell(addPartitions('outbox.event.order')),
     'bad-record': cell(sendBadEvents),
