@@ -38,7 +38,8 @@ export const EVENTS = [
 ] as const
 
 export type EventName = (typeof EVENTS)[number]
-export type JobName = 'service' | 'processor' | 'queue' | 'replica' | 'live-view' | 'archive' | 'cluster' | 'integration'
+export type JobName =
+  'service' | 'processor' | 'queue' | 'replica' | 'live-view' | 'archive' | 'cluster' | 'integration'
 
 /** Sets a job up on an empty site, and puts it through one event. It rejects if the job breaks a promise. */
 export type Cell = (site: Site) => Promise<void>
