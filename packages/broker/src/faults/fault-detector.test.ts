@@ -28,7 +28,8 @@ describe('a follower outside the ISR', () => {
     ]
     const connection = await stage.cluster.connect(3)
     const { responses } = await connection.send(fetchApi, { topics, ...fields }, { timeoutMs: 90_000 })
-    return errorNameOf(responses[0]!.partitions[0]!.errorCode)
+    const { errorCode, preferredReadReplica } = responses[0]!.partitions[0]!
+    return preferredReadReplica < 0 ? errorNameOf(errorCode) : `go to ${preferredReadReplica}`
   }
 
   it('turns waiting and new consumers away once it has stepped aside, but not a tool that compares replicas', () =>
@@ -37,7 +38,7 @@ describe('a follower outside the ISR', () => {
       fillDisk(stage, 3)
       const startMs = stage.world.nowMs
       expect(await stage.write(1, LARGE, { partition: 1 })).toBe('NONE')
-      expect(await waiting).toBe('NOT_LEADER_OR_FOLLOWER')
+      expect(await waiting).toBe('go to 1')
       expect(stage.world.nowMs - startMs).toBeLessThan(10_000)
       expect(await fetch(stage, {})).toBe('NOT_LEADER_OR_FOLLOWER')
       expect(await fetch(stage, { replicaState: { replicaId: -2 } })).toBe('NONE')
@@ -48,10 +49,7 @@ describe('a follower outside the ISR', () => {
       block(stage, 1, [3])
       await stage.write(1, 'second', { partition: 1 })
       await stage.until('1: 1,2', 1)
-      expect([await fetch(stage, { rackId: 'zone-3' }), await fetch(stage, {})]).toEqual([
-        'NOT_LEADER_OR_FOLLOWER',
-        'NONE',
-      ])
+      expect([await fetch(stage, { rackId: 'zone-3' }), await fetch(stage, {})]).toEqual(['go to 1', 'NONE'])
       stage.world.network.heal()
       await stage.until('1: 1,2,3', 1)
       expect(await fetch(stage, { rackId: 'zone-3' })).toBe('NONE')
@@ -69,6 +67,15 @@ describe('a broker whose requests to the others fail', () => {
       expect(linesWith(stage, 'steps aside')).toHaveLength(1)
       stage.world.network.heal()
       await stage.until('1: 1,2,3')
+    }))
+
+  it('then sends a transactional producer to the new leader, without waiting for the coordinator', () =>
+    play(async (stage) => {
+      blockFrom(stage, 3)
+      await stage.until('1: 1,2')
+      await stage.world.sleep(1_000)
+      const producer = { transactionalId: 't', producerId: 7, producerEpoch: 0, baseSequence: 0, isTransactional: true }
+      expect(await stage.write(3, 'late', producer)).toBe('NOT_LEADER_OR_FOLLOWER')
     }))
 
   it('hands over under steady writes with acks=1, and loses none of them', () =>

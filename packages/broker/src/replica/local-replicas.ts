@@ -149,6 +149,10 @@ export class LocalReplicas implements Replicas {
     return found === undefined || found.linked !== undefined ? NO_GUARD : found.log.beginVerification(producer)
   }
 
+  isFollowing({ topicId, partition }: PartitionId): boolean {
+    return this.get(topicId, partition)?.isLeader === false
+  }
+
   produce(request: ProduceToReplicas): Promise<ProduceResult[]> {
     const { partitions, ownsMemory } = request
     const first = partitions[0]

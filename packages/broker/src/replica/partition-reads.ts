@@ -252,6 +252,8 @@ function resultWithoutRead(partition: Partition, asked: AskedPartition, reader: 
   const rejection = partition.requestError(asked.currentLeaderEpoch, rack !== undefined || mayUseFollower)
   if (rejection !== undefined) return failedFetch(rejection)
   if (reader.kind === 'consumer' && !reader.isDebugging && partition.turnsAway(rack !== undefined)) {
+    // KafkaJS and kafka-python keep their preferred replica after an error, but every client follows a redirect.
+    if (rack !== undefined) return { ...withoutRecordsOf(partition, reader), preferredReadReplica: partition.leaderId }
     return failedFetch('NOT_LEADER_OR_FOLLOWER')
   }
   if (reader.kind === 'follower' && !partition.hasFollower(reader.brokerId, reader.brokerEpoch)) {

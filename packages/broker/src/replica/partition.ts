@@ -268,7 +268,7 @@ export class Partition {
 
   /**
    * Whether this follower sends a consumer back to the leader, because it may never get the next record. A leader redirects
-   * consumers only to in-sync replicas, and they stay there until they get an error.
+   * consumers only to in-sync replicas, and they stay there until they are sent away.
    */
   turnsAway(isRedirected: boolean): boolean {
     if (this.isLeader || this.#image.isr.includes(this.#brokerId)) return false

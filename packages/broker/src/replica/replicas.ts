@@ -16,6 +16,8 @@ export interface Replicas {
    * transactional batch.
    */
   beginVerification(partition: PartitionId, producer: VerifiedProducer): number
+  /** Whether this broker has a replica of the partition, but does not lead it. */
+  isFollowing(partition: PartitionId): boolean
   /**
    * Appends to several partitions. With acks=-1, resolves when the high watermark has passed the records, or at the
    * timeout.

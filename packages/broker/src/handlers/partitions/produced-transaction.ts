@@ -37,6 +37,7 @@ export function admitTransaction(
       partition.result = failedProduce('INVALID_PRODUCER_ID_MAPPING')
       continue
     }
+    if (rejectAsFollower(partition, context)) continue
     partition.guard = context.access.topics.replicas.beginVerification(
       { topicId: partition.topic!.id, partition: partition.index },
       // With implicit partition adds, each transaction has its own epoch, and its sequence numbers start at 0.
@@ -49,9 +50,18 @@ export function admitTransaction(
   const transactions = context.access.transactions.withId('WRITE', transactionalId)
   return transactions.admit({ ...producer, partitions, admittance })?.then((outcomes) => {
     for (const [position, [errorName]] of outcomes.entries()) {
-      if (errorName !== 'NONE') reject(unknown[position]!, errorName!, context.apiVersion)
+      const partition = unknown[position]!
+      if (errorName !== 'NONE' && !rejectAsFollower(partition, context))
+        reject(partition, errorName!, context.apiVersion)
     }
   })
+}
+
+/** A broker that has lost its partitions may not reach the coordinator either, and only this error sends the producer elsewhere. */
+function rejectAsFollower(partition: RequestedPartition, { access }: RequestContext): boolean {
+  if (!access.topics.replicas.isFollowing({ topicId: partition.topic!.id, partition: partition.index })) return false
+  partition.result = failedProduce('NOT_LEADER_OR_FOLLOWER')
+  return true
 }
 
 /** Translates the log's rejection of records whose transaction has ended into the error for this Produce version. */
