@@ -1,5 +1,6 @@
 import type { RecordHeader } from '@ottla/protocol/record'
 import type { RecordToProcess, RecordToWrite } from './task-host.ts'
+import { createTimeHeader } from './time-header.ts'
 
 const PREFIX = '__streams.errors.'
 
@@ -8,6 +9,7 @@ export const unreplayable = {
   delayed: 'the step failed on an update that a cache, a buffer or a window had delayed',
   withoutInput: 'the step failed without an input record, in a punctuation, a timer or at the close of a window',
   kept: 'the record has changed a store or written a result, which was kept',
+  replaced: 'the value is from untimelyRecordHandler, and is not that of the input record',
 } as const
 
 /** Builds a dead letter: the failed input record plus error headers, which are named as in Kafka Streams. */
@@ -22,6 +24,18 @@ export function deadLetterOf(topic: string, source: RecordToProcess | undefined,
   const headers = Object.entries(reasons).map(([key, text]) => errorHeader(key, text))
   const { key = null, value = null, timestamp, headers: own = [] } = source ?? {}
   return { topic, partition: undefined, key, value, timestamp, headers: [...own, ...headers] }
+}
+
+/**
+ * Gives a letter the time of writing, because a topic might reject the timestamp of an untimely record, or delete the
+ * record at once. The header keeps that timestamp for a replay. It is the one from before any timestamp extractor, which
+ * the replayed record passes again. `extractedMs` stands in if the record had none.
+ */
+export function moveTimeToHeader(letter: RecordToWrite, extractedMs: number): RecordToWrite {
+  const { timestamp = -1, headers } = letter
+  const timeMs = Math.floor(timestamp >= 0 ? timestamp : extractedMs)
+  const isValid = Number.isSafeInteger(timeMs) && timeMs >= 0
+  return { ...letter, timestamp: undefined, headers: isValid ? [...headers, createTimeHeader(timeMs)] : headers }
 }
 
 /** Adds the header that keeps `ottla dead-letters replay` from sending a dead letter. */

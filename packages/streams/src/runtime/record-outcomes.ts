@@ -2,7 +2,7 @@ import { judgeFailure } from '@ottla/client/internal/user-code'
 import { AssertionError, messageOf, noteSituation } from '@ottla/platform'
 import { StreamsError } from '../errors.ts'
 import type { AheadRecord } from './calls/ahead-record.ts'
-import { deadLetterOf, markUnreplayable, unreplayable, withSteps } from './dead-letters.ts'
+import { deadLetterOf, markUnreplayable, moveTimeToHeader, unreplayable, withSteps } from './dead-letters.ts'
 import { decideFailure, type FailingTask, type Failure } from './failures.ts'
 import { DeadLetterLimit, Rollback, type Skip, type TaskWait } from './setbacks.ts'
 import type { FailureHandler, UntimelyRecord } from './settings.ts'
@@ -176,12 +176,13 @@ export class RecordOutcomes {
       return
     }
     const dead = deadLetterOf(lateRecordTopic, source, new StreamsError('processing', record.message))
-    // The topic might reject the record's own timestamp, or delete the record at once.
-    const letter = {
-      ...dead,
-      timestamp: undefined,
-      ...(replacement !== undefined && { key: null, value: Buffer.from(replacement) }),
-    }
+    const letter =
+      replacement === undefined
+        ? moveTimeToHeader(dead, record.timestamp)
+        : markUnreplayable(
+            { ...dead, timestamp: undefined, key: null, value: Buffer.from(replacement) },
+            unreplayable.replaced,
+          )
     letters.push({ letter, replacement, steps: new Set([record.step]) })
     if (owner === undefined) this.#task.host.send(withSteps(letter, [record.step]))
     else this.#late.set(owner, letters)
@@ -191,8 +192,8 @@ export class RecordOutcomes {
     if (this.#late.size === 0) return
     const { host, settings } = this.#task
     const isMarked = reason !== undefined && settings.failedRecordEffects === 'discard'
-    for (const { letter, steps } of this.#late.get(owner) ?? [])
-      host.send(withSteps(isMarked ? markUnreplayable(letter, reason) : letter, steps))
+    for (const { letter, replacement, steps } of this.#late.get(owner) ?? [])
+      host.send(withSteps(isMarked && replacement === undefined ? markUnreplayable(letter, reason) : letter, steps))
     this.#late.delete(owner)
   }
 
