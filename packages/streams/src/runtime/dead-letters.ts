@@ -43,7 +43,7 @@ export function markUnreplayable(letter: RecordToWrite, reason: string): RecordT
   return { ...letter, headers: [...letter.headers, errorHeader('unreplayable', reason)] }
 }
 
-/** Adds the names of the steps that have skipped a late record. */
+/** Adds the names of the steps that have skipped a late record, or failed without an input record. */
 export function withSteps(letter: RecordToWrite, steps: Iterable<string>): RecordToWrite {
   return { ...letter, headers: [...letter.headers, errorHeader('steps', [...steps].join(','))] }
 }

@@ -4,7 +4,7 @@ import { isPromise } from '../maybe-promise.ts'
 import { ProcessingFailure } from '../operators/processing-failure.ts'
 import { notSynchronous } from '../operators/synchronous.ts'
 import { toBytes } from '../serde-calls.ts'
-import { deadLetterOf } from './dead-letters.ts'
+import { deadLetterOf, withSteps } from './dead-letters.ts'
 import type { Skip } from './setbacks.ts'
 import type { DeadLetter, FailedRecord, FailureHandler, TaskSettings } from './settings.ts'
 import type { RecordToProcess, RecordToWrite, TaskHost } from './task-host.ts'
@@ -20,21 +20,25 @@ export interface Failure {
   readonly step: string
   /** The start of the error message, which says what failed. */
   readonly what: string
+  /** The end of the warning, which says what follows if the handler continues. By default, a record is skipped. */
+  readonly consequence?: string | undefined
   readonly source: RecordToProcess | undefined
   readonly error: unknown
 }
 
 /** Calls the exception handler, and returns its decision to skip the record. Otherwise writes the dead letters and throws. */
 export function decideFailure(task: FailingTask, handler: FailureHandler, failure: Failure): Skip {
-  const { kind, what, source, error } = failure
+  const { kind, step, what, consequence = 'skipping the record', source, error } = failure
   const { deadLetterTopic, failedRecordEffects } = task.settings
   const place = source === undefined ? '' : ` at ${source.topic}-${source.partition}, offset ${source.offset}`
   const message = `${what}${place}: ${messageOf(error)}`
   const { response, letters: own } = callHandler(handler, failedRecord(task.id, failure), error, message)
   // Kafka Streams writes no dead letter for a failure without an input record.
   const hasLetter = deadLetterTopic !== undefined && (source !== undefined || failedRecordEffects === 'discard')
-  const letters = own ?? (hasLetter ? [deadLetterOf(deadLetterTopic, source, error)] : [])
-  if (response === 'continue') return { letters, warning: `${what}${place}; skipping the record`, error }
+  const standard = hasLetter ? [deadLetterOf(deadLetterTopic, source, error)] : []
+  // Without an input record, only the step tells where the error comes from.
+  const letters = own ?? (source === undefined ? standard.map((letter) => withSteps(letter, [step])) : standard)
+  if (response === 'continue') return { letters, warning: `${what}${place}; ${consequence}`, error }
   for (const letter of letters) task.host.send(letter)
   throw new ProcessingFailure(kind, message, { cause: error })
 }

@@ -1,10 +1,20 @@
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import type { Cancellable, Schedule } from '../processor.ts'
 
+/** The consecutive runs of a punctuator that have thrown, and that the exception handler has let pass. */
+export interface PunctuatorFailure {
+  readonly step: string
+  readonly count: number
+  readonly sinceMs: number
+  readonly reason: string
+}
+
 export interface Punctuation {
   due: number
+  /** Set until a run succeeds. */
+  failure?: PunctuatorFailure | undefined
   readonly every: number
-  readonly run: (timestamp: number) => MaybePromise<void>
+  readonly run: (timestamp: number, self: Punctuation) => MaybePromise<void>
 }
 
 /** The scheduled punctuations for one notion of time: stream time or wall-clock time. */
@@ -13,6 +23,10 @@ export class Punctuations {
 
   get size(): number {
     return this.#waiting.size
+  }
+
+  get failures(): PunctuatorFailure[] {
+    return [...this.#waiting].flatMap(({ failure }) => failure ?? [])
   }
 
   /** `onAdded` may change the first time. */
@@ -43,7 +57,7 @@ export class Punctuations {
     next.due += next.every * Math.max(1, Math.floor((now - next.due) / next.every) + 1)
     // Above 2^53, adding the interval may not change the number.
     if (next.due <= now) next.due = now * (1 + Number.EPSILON)
-    const run = next.run(now)
+    const run = next.run(now, next)
     return isPromise(run) ? run.then(() => this.runDue(now)) : this.runDue(now)
   }
 }

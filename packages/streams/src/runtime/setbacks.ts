@@ -32,6 +32,8 @@ interface KeptSchedule {
   /** Undefined from a `Rollback` until the task has started again. */
   punctuation: Punctuation | undefined
   committedDue: number
+  /** The failure of the punctuation at the last `Rollback`. */
+  failure?: Punctuation['failure']
 }
 
 /** What a thread has learnt from failures. Unlike its tasks, this survives a rollback. */
@@ -51,7 +53,10 @@ export class Setbacks {
   keepSchedule(taskId: string, key: string, punctuation: Punctuation): void {
     const schedules = this.#schedules.get(taskId) ?? new Map<string, KeptSchedule>()
     const kept = schedules.get(key)
-    if (kept !== undefined && kept.punctuation === undefined) punctuation.due = kept.committedDue
+    if (kept !== undefined && kept.punctuation === undefined) {
+      punctuation.due = kept.committedDue
+      punctuation.failure = kept.failure
+    }
     this.#schedules.set(taskId, schedules.set(key, { punctuation, committedDue: punctuation.due }))
   }
 
@@ -102,7 +107,10 @@ export class Setbacks {
     // After any other failure, the outcome of the last commit may be unknown.
     if (!(cause instanceof Rollback)) this.#schedules.clear()
     for (const schedules of this.#schedules.values())
-      for (const kept of schedules.values()) kept.punctuation = undefined
+      for (const kept of schedules.values()) {
+        if (kept.punctuation !== undefined) kept.failure = kept.punctuation.failure
+        kept.punctuation = undefined
+      }
   }
 
   /** Forgets the failures of tasks that may have had another owner. If a record still fails, it is found again. */

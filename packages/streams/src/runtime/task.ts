@@ -1,4 +1,4 @@
-import { TransientError } from '@ottla/platform'
+import { messageOf, TransientError } from '@ottla/platform'
 import { StateFailure } from '../disk/state-failure.ts'
 import { StreamsError } from '../errors.ts'
 import { inOrder, isPromise, type MaybePromise, whenReady } from '../maybe-promise.ts'
@@ -20,7 +20,7 @@ import { EventTime, type InputTimes } from './event-time.ts'
 import { LiveRecord } from './live-record.ts'
 import { retryDuringOutage } from './outages.ts'
 import { ProcessorStep } from './processor-step.ts'
-import { type Punctuation, Punctuations } from './punctuations.ts'
+import { type Punctuation, Punctuations, type PunctuatorFailure } from './punctuations.ts'
 import { RecordOutcomes } from './record-outcomes.ts'
 import { Rollback } from './setbacks.ts'
 import { fail, logAndContinue, type TaskSettings } from './settings.ts'
@@ -44,6 +44,13 @@ export interface TaskParts {
   /** True if stream time waits for `advanceWatermark`. */
   readonly hasWatermark?: boolean
 }
+
+/** What an error leaves behind in work that has no input record to skip. */
+const consequences = {
+  punctuator: 'its punctuator keeps what it wrote before the error, and runs again at its next time',
+  timer: 'its timer keeps what it wrote before the error, and does not fire again',
+  watermark: 'skipping the results that it was emitting',
+} as const
 
 const noContext: RecordContext = { timestamp: -1, headers: [], metadata: undefined }
 
@@ -300,7 +307,7 @@ export class Task implements StoreContext, TaskWork {
     // Cached updates are older than the new watermark, so they must reach later stores first.
     const flush = () => (this.stores.size > 1 ? this.#flushStores(this.stores.size) : undefined)
     const run = (step: string, act: () => MaybePromise<void>) =>
-      whenReady(this.#settled(this.#runWithoutRecord(step, Math.max(0, time.limit), act)), flush)
+      whenReady(this.#settled(this.#runWithoutRecord('watermark', step, Math.max(0, time.limit), act)), flush)
     await flush()
     const hasMoved = await time.advance(inputs, run)
     await this.punctuateByStreamTime()
@@ -316,6 +323,11 @@ export class Task implements StoreContext, TaskWork {
   /** True if the task has wall-clock punctuations or timers, and so may write without input. */
   get hasClockWork(): boolean {
     return this.#byWallClock.size > 0 || this.timers.needClock
+  }
+
+  /** The scheduled punctuators whose last run has failed. */
+  get failingPunctuators(): PunctuatorFailure[] {
+    return [...this.#byStreamTime.failures, ...this.#byWallClock.failures]
   }
 
   /** True if more timers were due than one call has fired. */
@@ -347,9 +359,16 @@ export class Task implements StoreContext, TaskWork {
   schedule(step: string, schedule: Schedule, punctuate: (timestamp: number) => MaybePromise<void>): Cancellable {
     if (!(schedule.every >= 1))
       throw new RangeError(`${step}: a punctuation every ${schedule.every} ms is not possible`)
-    const run = (timestamp: number) => {
+    const run = (timestamp: number, punctuation: Punctuation) => {
       this.punctuationCount++
-      return this.#runWithoutRecord(step, timestamp, () => punctuate(timestamp))
+      const act = () =>
+        whenReady(punctuate(timestamp), () => {
+          punctuation.failure = undefined
+        })
+      return this.#runWithoutRecord('punctuator', step, timestamp, act, (error) => {
+        const { count = 0, sinceMs = this.host.now() } = punctuation.failure ?? {}
+        punctuation.failure = { step, count: count + 1, sinceMs, reason: messageOf(error) }
+      })
     }
     // Only a punctuation from `init` is certain to be scheduled again after a rollback.
     const keep = (punctuation: Punctuation) => {
@@ -362,13 +381,13 @@ export class Task implements StoreContext, TaskWork {
       : this.#byWallClock.add(schedule, schedule.startAt ?? this.host.now() + schedule.every, run, keep)
   }
 
-  failed(step: string, error: unknown, isAsynchronous = false): void {
+  failed(step: string, error: unknown, isAsynchronous = false, consequence?: string): void {
     const isAwaited = isAsynchronous && this.outcomes.canWait && error instanceof TransientError
     if (endsTask(error) && !isAwaited) throw error
     const source = this.sourceRecord
     const isTombstone = error instanceof TypeError && this.#source?.value === null
     const what = `the step ${step} failed${isTombstone ? " on a tombstone (see the stream's option `tombstones`)" : ''}`
-    const failure = { kind: 'processing', step, what, source, error } as const
+    const failure = { kind: 'processing', step, what, consequence, source, error } as const
     this.outcomes.fail(this.settings.processingExceptionHandler, failure, isAsynchronous)
   }
 
@@ -494,7 +513,14 @@ export class Task implements StoreContext, TaskWork {
     this.#waitingFor.push(work)
   }
 
-  #runWithoutRecord(step: string, timestamp: number, act: () => MaybePromise<void>): MaybePromise<void> {
+  /** `onContinued` is called if `act` has failed, and the task goes on. */
+  #runWithoutRecord(
+    cause: keyof typeof consequences,
+    step: string,
+    timestamp: number,
+    act: () => MaybePromise<void>,
+    onContinued?: (error: unknown) => void,
+  ): MaybePromise<void> {
     this.mayHaveWritten = true
     // Any record that the action forwards or stores gets this timestamp.
     this.current = new StreamRecord(null, null, timestamp)
@@ -504,11 +530,15 @@ export class Task implements StoreContext, TaskWork {
     const done = () => {
       this.current = undefined
     }
+    const onError = (error: unknown, isAsynchronous: boolean) => {
+      this.failed(step, error, isAsynchronous, consequences[cause])
+      onContinued?.(error)
+    }
     try {
       const work = act()
-      if (isPromise(work)) return work.catch((error: unknown) => this.failed(step, error, true)).finally(done)
+      if (isPromise(work)) return work.catch((error: unknown) => onError(error, true)).finally(done)
     } catch (error) {
-      this.failed(step, error)
+      onError(error, false)
     }
     done()
   }
@@ -581,7 +611,11 @@ export class Task implements StoreContext, TaskWork {
     if (step !== (handlers[0] ?? users[0])) return
     const clock = store.by === 'streamTime' ? step.streamClock(store.name) : undefined
     const fire = () => step.onTimer(store.takeFirst())
-    this.timers.add({ store, clock, fireFirst: (atMs) => this.#settled(this.#runWithoutRecord(step.name, atMs, fire)) })
+    this.timers.add({
+      store,
+      clock,
+      fireFirst: (atMs) => this.#settled(this.#runWithoutRecord('timer', step.name, atMs, fire)),
+    })
     if (clock === undefined) return
     step.onWatermark({
       emitDue: () => this.timers.fireByStreamTime(this.time.streamTime),

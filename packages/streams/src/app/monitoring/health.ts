@@ -1,6 +1,7 @@
 import type { Health } from '@ottla/client'
 import { chooseWorst, createHealth } from '@ottla/client/internal/user-code'
 import { messageOf } from '@ottla/platform'
+import type { PunctuatorFailure } from '../../runtime/punctuations.ts'
 import { DeadLetterLimit } from '../../runtime/setbacks.ts'
 import type { Lifecycle } from '../lifecycle.ts'
 import type { RunningInstance } from '../running-instance.ts'
@@ -39,6 +40,7 @@ export function checkHealth(
   const worst = chooseWorst([
     ...found,
     ...pool.tasks.flatMap(checkTask),
+    ...pool.tasks.flatMap(({ task }) => task.failingPunctuators.map((failure) => describePunctuator(task.id, failure))),
     ...instance.watch.listObstacles(busySinceMs),
     ...pool.threads.flatMap((thread) => checkThread(thread, running) ?? []),
   ])
@@ -55,6 +57,14 @@ function checkTask({ task }: LocalTask): Health[] {
   if (wait.error instanceof DeadLetterLimit) return [createHealth('dead-letter-limit', wait.reason, wait.sinceMs)]
   const text = `the task ${task.id} retries after ${wait.reason}${cause === undefined ? '' : `; caused by ${messageOf(cause)}`}`
   return [createHealth('outage', text, wait.sinceMs), ...found]
+}
+
+/** The cause is usually in a store, so a restart would meet it again. */
+function describePunctuator(taskId: string, { step, count, sinceMs, reason }: PunctuatorFailure): Health {
+  const runs = count === 1 ? 'its last run' : `its last ${count} runs`
+  const text = `a punctuator of the step ${step} in the task ${taskId} has failed in ${runs}: ${reason}`
+  const remedy = 'Fix the punctuator, or make it delete the stored entry that it fails on, and deploy the application.'
+  return { ...createHealth('failed', text, sinceMs), needsRestart: false, remedy }
 }
 
 function checkThread({ state, tasks, activity, failingSinceMs }: StreamThread, { instance }: RunningInstance) {
