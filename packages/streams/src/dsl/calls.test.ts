@@ -240,6 +240,38 @@ it('finds comparisons for a record that always times out beyond the records that
     expect(await scene.read('dead')).toEqual(['0'])
   }))
 
+describe('an unknown error in a burst that quiet input follows', () => {
+  async function startBurst(scene: Scene, failureCount: number) {
+    let left = failureCount
+    const predict = async (value: string) => {
+      await scene.world.sleep(20)
+      if (value === '10' && left-- > 0) throw new Error('HTTP 500')
+      return value
+    }
+    const topology = build((input) => input.call(predict, { name: 'predict' }).to('out'))
+    const app = await scene.start('one', topology, SAFE)
+    await write(scene, ids(30))
+    await scene.world.sleep(20_000)
+    return app
+  }
+
+  it.each([1, 5])('is retried without further input, if the call fails %i times', (failureCount) =>
+    Scene.run(async (scene) => {
+      await startBurst(scene, failureCount)
+      expect([await scene.read('out'), await scene.read('dead')]).toEqual([ids(30), []])
+    }),
+  )
+
+  it('holds its partition for ten minutes, if the call always fails', () =>
+    Scene.run(async (scene) => {
+      const app = await startBurst(scene, Number.POSITIVE_INFINITY)
+      await scene.world.sleep(540_000)
+      expect([await scene.read('out'), app.health().reason]).toEqual([ids(10), 'held'])
+      await scene.world.sleep(60_000)
+      expect([(await scene.read('out')).length, await scene.read('dead')]).toEqual([29, ['10']])
+    }))
+})
+
 it('takes comparisons from other partitions', () =>
   Scene.run(async (scene) => {
     const check = async (value: string) => {
