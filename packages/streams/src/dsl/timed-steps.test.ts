@@ -32,6 +32,31 @@ describe('deduplicate', () => {
     expect(read()).toEqual(['a=bc', 'ab=c', 'a=bc', 'a=null'])
   })
 
+  it.each([
+    [undefined, [5000, 6600, 8500]],
+    [true, [5000, 8500]],
+  ])('with renewOnDuplicate %s, keeps the records at %j, also after a restart', async (renewOnDuplicate, kept) => {
+    const { driver, write, read } = drive((input) =>
+      input.deduplicate(() => 'id', { within: '1s', store: 'seen', renewOnDuplicate }),
+    )
+    for (const timestamp of [5000, 5800, 6600, 7400, 6900, 8500]) {
+      await write('a', String(timestamp), timestamp)
+      await driver.restart()
+    }
+    expect(read()).toEqual(kept.map((timestamp) => `a=${timestamp}`))
+  })
+
+  it('keeps the record that arrives first, whatever its timestamp', async () => {
+    for (const [times, kept] of [
+      [[5000, 5800, 6600], 2],
+      [[5800, 5000, 6600], 1],
+    ] as const) {
+      const { write, read } = drive(unique)
+      for (const timestamp of times) await write('a', 'x', timestamp)
+      expect(read()).toHaveLength(kept)
+    }
+  })
+
   it('sets a record aside as late if its first copy may have been forgotten', async () => {
     const { write, read, readLate } = drive(unique)
     await write('a', 'x', 1000)
@@ -57,6 +82,7 @@ describe('deduplicate', () => {
     [{ within: '1s' }, 'deduplicate needs the option store'],
     [{ store: 'seen' }, 'seen: within: undefined is not a valid duration'],
     [{ store: 'seen', within: 0 }, 'greater than zero'],
+    [{ store: 'seen', within: 1, renewOnDuplicate: 'no' }, 'renewOnDuplicate must be true or false'],
     [{ store: 'seen', withn: '1s' }, 'within'],
   ])('rejects the options %o', (options, message) => {
     expect(() => drive((input) => input.deduplicate(String, options as never))).toThrow(message)

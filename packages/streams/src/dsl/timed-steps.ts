@@ -32,6 +32,11 @@ export interface TimedStepOptions<K, V> {
 export interface Deduplicated<K, V> extends TimedStepOptions<K, V> {
   /** How far apart the timestamps of a record and its duplicate may be. */
   readonly within: Duration
+  /**
+   * Whether a dropped duplicate starts the period again, so that an id passes only after a pause of more than `within`.
+   * Default: false, so the period counts from the record that has passed.
+   */
+  readonly renewOnDuplicate?: boolean | undefined
 }
 
 /** Options of `KStream.unmatched`. */
@@ -55,8 +60,10 @@ export function deduplicate<K, V>(
   idOf: ValueMapper<K, NonNullable<V>, string | number | bigint>,
   options: Deduplicated<K, V>,
 ): StreamPart<K, V> {
-  const keyed = prepare('deduplicate', stream, options, ['within'])
-  const { store, isInMemory } = options
+  const keyed = prepare('deduplicate', stream, options, ['within', 'renewOnDuplicate'])
+  const { store, isInMemory, renewOnDuplicate = false } = options
+  if (typeof renewOnDuplicate !== 'boolean')
+    throw new StreamsError('topology', `${store}: renewOnDuplicate must be true or false`)
   const withinMs = toPositiveMs(options.within, `${store}: within`)
   const make = () =>
     operator<K, V, K, V>((context) => {
@@ -64,6 +71,7 @@ export function deduplicate<K, V>(
         context.getStateStore<SerdeWindowStore<[K, string], boolean>>(store),
         withinMs,
         true,
+        renewOnDuplicate,
       )
       const pass = (record: StreamRecord<K, V>, id: unknown) => {
         if (typeof id !== 'string' && typeof id !== 'number' && typeof id !== 'bigint')

@@ -19,16 +19,21 @@ export function seenStore<I, M>(
 
 /**
  * Creates the test of a record. It is a duplicate if one that passed has the same identity, and a timestamp at most
- * `withinMs` away. The store needs only its keys, and gets `marker` as their value.
+ * `withinMs` away. With `renewOnDuplicate`, an earlier duplicate counts like one that passed. The store needs only its
+ * keys, and gets `marker` as their value.
  */
 export function rememberingWithin<I, M>(
   seen: SerdeWindowStore<I, M>,
   withinMs: number,
   marker: M,
+  renewOnDuplicate = false,
 ): (identity: I, timestamp: number) => DuplicateVerdict {
   return (identity, timestamp) => {
     const [earlier] = seen.fetch(identity, Math.max(0, timestamp - withinMs), timestamp + withinMs)
-    if (earlier !== undefined) return earlier[0] > timestamp ? 'overtaken' : 'duplicate'
+    if (earlier !== undefined) {
+      if (renewOnDuplicate && !seen.hasExpired(timestamp)) seen.put(identity, marker, timestamp)
+      return earlier[0] > timestamp ? 'overtaken' : 'duplicate'
+    }
     // The record that this one repeats may have been forgotten.
     if (seen.hasExpired(timestamp - withinMs)) return 'late'
     seen.put(identity, marker, timestamp)

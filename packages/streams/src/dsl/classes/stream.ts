@@ -223,6 +223,7 @@ export class KStream<K, V> {
   /**
    * Drops a record if an earlier one has had the same key and id, and a timestamp at most `within` away. To compare ids
    * across keys, call `selectKey` first. Tombstones pass. A record that is more than twice `within` old is late.
+   * A dropped duplicate does not start the period again, unless you set `renewOnDuplicate`.
    *
    * @example
    * ```ts
