@@ -95,6 +95,20 @@ describe('a dead letter with the safe defaults', () => {
       expect((await scene.readRecords('dead'))[0]!.headers['__streams.errors.topic']).toBe('app-r-repartition')
     }))
 
+  it('is written for each internal topic behind which the record has failed', () =>
+    Scene.run(async (scene) => {
+      const fails = rejecting(new Set(['a']))
+      const topology = build((input) => {
+        input.to('out')
+        for (const name of ['x', 'y']) input.repartition({ name }).mapValues(fails).to('table')
+      })
+      await scene.start('one', topology, SAFE)
+      await scene.write('in', 'a')
+      await scene.expectRecords('dead', ['a', 'a'])
+      const sources = (await scene.readRecords('dead')).map(({ headers }) => headers['__streams.errors.topic'])
+      expect([sources.sort(), await scene.read('out')]).toEqual([['app-x-repartition', 'app-y-repartition'], ['a']])
+    }))
+
   it('has had no effect if the producer rejects its result', () =>
     Scene.run(async (scene) => {
       const topology = build((input) => {
