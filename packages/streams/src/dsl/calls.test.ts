@@ -241,7 +241,7 @@ it('finds comparisons for a record that always times out beyond the records that
   }))
 
 describe('an unknown error in a burst that quiet input follows', () => {
-  async function startBurst(scene: Scene, failureCount: number) {
+  async function startBurst(scene: Scene, failureCount: number, onFailure = {}) {
     let left = failureCount
     const predict = async (value: string) => {
       await scene.world.sleep(20)
@@ -249,7 +249,9 @@ describe('an unknown error in a burst that quiet input follows', () => {
       return value
     }
     const topology = build((input) => input.call(predict, { name: 'predict' }).to('out'))
-    const app = await scene.start('one', topology, SAFE)
+    const app = scene.create('one', topology, SAFE)
+    void app.run({ onFailure, closeOn: [] })
+    await scene.until(() => app.state === 'running')
     await write(scene, ids(30))
     await scene.world.sleep(20_000)
     return app
@@ -261,6 +263,12 @@ describe('an unknown error in a burst that quiet input follows', () => {
       expect([await scene.read('out'), await scene.read('dead')]).toEqual([ids(30), []])
     }),
   )
+
+  it('is set aside after its attempts without needsEvidence', () =>
+    Scene.run(async (scene) => {
+      await startBurst(scene, Number.POSITIVE_INFINITY, { needsEvidence: false, attempts: 5 })
+      expect([(await scene.read('out')).length, await scene.read('dead')]).toEqual([29, ['10']])
+    }))
 
   it('holds its partition for ten minutes, if the call always fails', () =>
     Scene.run(async (scene) => {
