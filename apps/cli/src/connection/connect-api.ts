@@ -1,4 +1,5 @@
 import { unescape as percentDecode } from 'node:querystring'
+import { setTimeout as delay } from 'node:timers/promises'
 import { ConnectApi } from '@ottla/platform/internal/connect-api'
 import { HttpForwarder } from '@ottla/platform/node'
 import { InputError, UsageError } from '../errors/report.ts'
@@ -12,6 +13,8 @@ export interface ConnectAccess {
 }
 
 const TIMEOUT_MS = 100_000
+const STARTING_WITHIN_MS = 15_000
+const POLL_MS = 250
 const WORKER = {
   name: 'a Connect worker',
   advice: 'use --url for another worker, or start one with ottla connect start',
@@ -39,7 +42,23 @@ export function requestConnect(access: ConnectAccess, request: `${string} /${str
 }
 
 /** Sends one request to a server that reports errors as Connect does. `advice` is shown if it cannot be reached. */
-export async function requestService(
+export async function requestService(...args: Parameters<typeof requestOnce>): Promise<string> {
+  const endMs = performance.now() + Math.min(STARTING_WITHIN_MS, args[1].timeoutMs ?? TIMEOUT_MS)
+  for (; ; await delay(POLL_MS)) {
+    try {
+      return await requestOnce(...args)
+    } catch (error) {
+      // A worker that is starting has done nothing with the request.
+      const isStarting =
+        error instanceof ServiceResponseError && error.status === 503 && /still starting/.test(error.message)
+      if (!isStarting) throw error
+      if (performance.now() >= endMs)
+        throw new ServiceResponseError(503, `${error.message} It may be waiting for its brokers; see its log.`)
+    }
+  }
+}
+
+async function requestOnce(
   service: { readonly name: string; readonly advice: string },
   { url, user, token, timeoutMs = TIMEOUT_MS }: ConnectAccess,
   request: `${string} /${string}`,
