@@ -7,7 +7,7 @@ import { Heading, Loaded, Meter, Name, Problem, Stats, Status, Tabs } from '../p
 import { type Column, List, listParams } from '../parts/table.tsx'
 import { can } from '../permissions.ts'
 import { change, useRead } from '../server.ts'
-import { behind } from './groups.tsx'
+import { behind, isReading, PARTIAL_LAG } from './groups.tsx'
 import { ResetOffsets } from './reset-offsets.tsx'
 import { Settings } from './settings.tsx'
 import { Topology } from './topology.tsx'
@@ -101,13 +101,14 @@ export function Group() {
             ))}
             <Stats
               of={[
-                ['Lag', atLeast(group.lag, group.isLagPartial), 'messages'],
-                ['Behind', atLeast(group.lagSeconds, group.isAgePartial, duration)],
+                ['Lag', atLeast(isReading(group) ? group.lag : undefined, group.isLagPartial), 'messages'],
+                ['Behind', atLeast(isReading(group) ? group.lagSeconds : undefined, group.isAgePartial, duration)],
                 ['Written', rate(group.writeRate)],
                 ['Committed', rate(group.rate)],
                 ['Members', exact(group.memberCount)],
               ]}
             />
+            {group.isLagPartial && <p class="faint">{PARTIAL_LAG}</p>}
             <div class="columns">
               <Charts of="group" name={id} />
             </div>

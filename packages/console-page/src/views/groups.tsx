@@ -18,6 +18,13 @@ export function behind({ lagSeconds, isAgePartial }: { lagSeconds: number | unde
   return (lagSeconds ?? 0) < LATE_SECONDS ? text : <b class="amber">{text}</b>
 }
 
+/** A group without offsets and members has no lag at all, which is not a lag of 0. */
+export function isReading(group: { hasOffsets: boolean; isLagPartial: boolean }): boolean {
+  return group.hasOffsets || group.isLagPartial
+}
+
+export const PARTIAL_LAG = 'Some of the lag is unknown, so the charts show only a lower bound.'
+
 export const groupColumns: readonly Column<ResultOf<'groups'>['rows'][number]>[] = [
   { title: 'Group', sort: 'id', look: 'grow', cell: ({ id }) => <Name of={id} to={groupHref(id)} /> },
   { title: 'State', sort: 'state', look: 'wide', cell: ({ state }) => <Status of={state} /> },
@@ -35,8 +42,18 @@ export const groupColumns: readonly Column<ResultOf<'groups'>['rows'][number]>[]
     look: 'wide',
     cell: (row) => <Trend of={row.trend} tone="amber" least={(row.rate ?? 0) * NORMAL_SECONDS} />,
   },
-  { title: 'Lag', sort: 'lag', look: 'number', cell: ({ lag, isLagPartial }) => atLeast(lag, isLagPartial) },
-  { title: 'Behind', sort: 'lagSeconds', look: 'number', cell: behind },
+  {
+    title: 'Lag',
+    sort: 'lag',
+    look: 'number',
+    cell: (row) => atLeast(isReading(row) ? row.lag : undefined, row.isLagPartial),
+  },
+  {
+    title: 'Behind',
+    sort: 'lagSeconds',
+    look: 'number',
+    cell: (row) => behind({ ...row, lagSeconds: isReading(row) ? row.lagSeconds : undefined }),
+  },
 ]
 
 export function Groups() {

@@ -6,7 +6,7 @@ import { Heading, Loaded, Problem, Section, Stats } from '../parts/layout.tsx'
 import { Table } from '../parts/table.tsx'
 import { useRead } from '../server.ts'
 import { OpenGaps } from './gaps.tsx'
-import { groupColumns } from './groups.tsx'
+import { groupColumns, PARTIAL_LAG } from './groups.tsx'
 import { topicColumns } from './topics.tsx'
 import { WorkProblems } from './work-problems.tsx'
 
@@ -49,6 +49,7 @@ export function Overview() {
                 ],
               ]}
             />
+            {cluster.isLagPartial && <p class="faint">{PARTIAL_LAG}</p>}
             <div class="columns">
               <Charts of="topics" count={1} />
               <Charts of="groups" count={1} />

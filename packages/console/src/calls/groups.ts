@@ -25,6 +25,7 @@ function groupFigures(group: GroupSample, only?: string) {
     lag,
     lagSeconds,
     isLagPartial,
+    hasOffsets: group.positions.length + group.uncommitted.length > 0,
     isAgePartial: isAgePartial({ isLagPartial, positions }),
   }
 }

@@ -182,7 +182,11 @@ export class ClusterWatch {
 function* figuresOf({ topics, groups }: Sample, links: LinkLags): Generator<[string, number, number]> {
   const own = [...topics.values()].filter(({ isInternal }) => !isInternal)
   yield ['topics', sumRates(own) ?? NO_VALUE, sumOf(own, ({ bytes }) => bytes)]
-  yield ['groups', sumOf(groups.values(), ({ lag }) => lag), largestOf(groups.values(), (one) => one.lagSeconds)]
+  const lag = sumOf(groups.values(), (one) => one.lag)
+  const isUnknown = lag === 0 && [...groups.values()].some(({ isLagPartial }) => isLagPartial)
+  yield isUnknown
+    ? ['groups', NO_VALUE, NO_VALUE]
+    : ['groups', lag, largestOf(groups.values(), (one) => one.lagSeconds)]
   for (const { name, rate = NO_VALUE, bytes = 0 } of topics.values()) yield [`topic:${name}`, rate, bytes]
   for (const [name, lag] of links.latest) yield [`link:${name}`, lag, NO_VALUE]
   for (const { id, lag, lagSeconds, isLagPartial } of groups.values())

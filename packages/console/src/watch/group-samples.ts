@@ -106,7 +106,8 @@ export function groupOf(group: CommittedGroup, topics: Topics, meter: RateMeter)
     if (read === undefined) isLagPartial = true
     else if (!committed.has(read)) committed.set(read, new Map())
   }
-  for (const { topic, partition, offset, lag: told } of offsets ?? []) {
+  // The group of `ottla copy` stores where its copy has ended, and reads nothing.
+  for (const { topic, partition, offset, lag: told } of id.startsWith('ottla-copy.') ? [] : (offsets ?? [])) {
     const read = topics.get(topic)
     if (read === undefined || offset < 0) continue
     const { start = 0, end } = read.partitions[partition] ?? {}

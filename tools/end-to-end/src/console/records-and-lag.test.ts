@@ -85,6 +85,8 @@ describe.skipIf(!hasBrowser)('records and lag in the console', () => {
     await consumer[Symbol.asyncIterator]().next()
     await open('/group?id=new')
     await expectRows('unknown', 'unknown', 'unknown')
+    await open('/')
+    await sees('the charts show only a lower bound')
     await open('/groups')
     await expectRows('unknown', 'schema-registry', 'unknown')
   })
