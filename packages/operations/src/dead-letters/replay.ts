@@ -55,6 +55,8 @@ export interface Replay {
    * replay then skips that dead letter. Without this function, the replay stops at it and throws.
    */
   readonly onRejected?: ((description: string) => void) | undefined
+  /** Is called with the target of each dead letter that has a key, but does not name the partition that it came from. */
+  readonly onPartitionUnknown?: ((target: string) => void) | undefined
 }
 
 /** A record to write, and the offset of its dead letter. */
@@ -178,6 +180,8 @@ class ReplayRun {
         const letter = parseDeadLetter(record)
         const route = this.#routes.get(sourceOf(letter))
         if (route === undefined || !letter.hasRecord || record.offset < startOf(route)) continue
+        if (letter.partition === undefined && record.key !== null && route.partitionCount > 1)
+          this.#replay.onPartitionUnknown?.(route.target)
         batches.get(route)!.push({ offset: record.offset, record: restoreRecord(record, letter, route) })
       }
       for (const [route, batch] of batches) {

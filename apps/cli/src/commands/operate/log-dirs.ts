@@ -113,6 +113,7 @@ function printSized(rows: readonly object[], output: OutputFormat): void {
       ? [name.replace('Bytes', ''), typeof value === 'number' ? bytesText(value) : value]
       : [name, value]
   const shown: Record<string, unknown>[] = rows.map((row) => Object.fromEntries(Object.entries(row).map(withUnit)))
-  if (shown[0] === undefined) printNotice('these brokers store no partitions')
-  else printRows(shown, Object.keys(shown[0]), output)
+  if (shown[0] !== undefined) printRows(shown, Object.keys(shown[0]), output)
+  // After a failure, an empty list says nothing.
+  else if (!process.exitCode) printNotice('these brokers store no partitions')
 }

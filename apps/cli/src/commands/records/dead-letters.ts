@@ -109,7 +109,16 @@ async function replay(name: string, options: ReplayOptions): Promise<void> {
       data.rejected += 1
       process.stderr.write(`skipped: ${printable(description)}\n`)
     }
-    data.replayed = await replayDeadLetters(client, { ...plan, onRejected: options.skipRejected ? skip : undefined })
+    const placedByKey = new Set<string>()
+    data.replayed = await replayDeadLetters(client, {
+      ...plan,
+      onRejected: options.skipRejected ? skip : undefined,
+      onPartitionUnknown: (target) => placedByKey.add(target),
+    })
+    for (const target of placedByKey)
+      process.stderr.write(
+        `warning: some dead letters name no partition, so their keys chose one of ${target} as with Java's client; librdkafka chooses differently. In Connect, set errors.deadletterqueue.context.headers.enable=true\n`,
+      )
     printOutcome(`replayed ${what}${data.rejected > 0 ? `, except ${data.rejected} rejected` : ''}`, data, output)
   })
 }
