@@ -156,6 +156,8 @@ export class Inputs {
       case 'tags':
         return `${this.#git('show-ref', '--tags')} ${this.#git('rev-parse', '--is-shallow-repository')}`
       case 'outside': {
+        // The pass may come from another clone, whose directory is gone.
+        if (!statFile(value)?.isDirectory()) return 'missing'
         const names = readdirSync(value, { recursive: true, encoding: 'utf8' }).sort()
         return names.map((name) => `${name} ${describeContent(join(value, name))}`).join()
       }

@@ -166,6 +166,9 @@ describe('with a full store', () => {
       change()
       expect(await isReused()).toBe(false)
     }
+    rmSync(join(outside.root, 'data'), { recursive: true })
+    const elsewhere = await clone.runTests({ suites: ['outside'], outside: join(outside.root, 'bin') })
+    expect(elsewhere.at(-1)).toBe('1 passed, 0 failed, 0 skipped')
   })
 
   it('forgets a pass when the same inputs fail, and ignores a damaged one', async () => {
