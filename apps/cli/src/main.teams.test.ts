@@ -179,6 +179,32 @@ test.skipIf(!findPostgres())('a team runs a sync with the permissions of the man
   await sync('delete', 'shop', '--yes')
 })
 
+test('a team registers a schema without a topic in the console, but only within its prefix', SLOW, async () => {
+  const { node } = await startShared()
+  const url = `http://${node.addressOf('console')}/api`
+  const post = (path, body, headers) =>
+    fetch(`${url}/${path}`, {
+      method: 'POST',
+      body: JSON.stringify(body),
+      headers: { 'content-type': 'application/json', ...headers },
+    })
+  const cookie = (await post('sign-in', { username: 'shop', password: 'shop-secret' })).headers
+    .get('set-cookie')
+    .split(';')[0]
+  const { token } = await (await fetch(`${url}/session`, { headers: { cookie } })).json()
+  const register = async (subject) =>
+    (
+      await post(
+        'register-schema',
+        { subject, schemaType: 'AVRO', schema: '"int"', references: [] },
+        { cookie, 'x-csrf-token': token },
+      )
+    ).status
+  expect([await register('shop.Money'), await register('shop.new-value'), await register('bank.Money')]).toEqual([
+    200, 200, 403,
+  ])
+})
+
 test('no error names what another team has built on a shared topic', SLOW, async () => {
   const { node, call } = await startShared()
   await node.ottla('acls consumer bank --topic shop.orders --topic shop.Money --yes')

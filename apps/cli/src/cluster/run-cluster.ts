@@ -92,7 +92,9 @@ export function showHealth(
     if (partitions.length > 0)
       printRows(partitions, ['topic', 'partition', 'problem', 'leader', 'replicas', 'isr'], 'table')
     if (status === 'healthy')
-      process.stdout.write('healthy: every partition has a leader and all its replicas in sync\n')
+      process.stdout.write(
+        `healthy: every partition${denied.length > 0 ? ' that you may see' : ''} has a leader and all its replicas in sync\n`,
+      )
     for (const problem of problems) process.stdout.write(`${printable(formatProblem(problem))}\n`)
   })
 }

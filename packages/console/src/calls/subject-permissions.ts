@@ -53,9 +53,19 @@ async function requireOnTopic(client: Client, subject: string, needed: Operation
   const topic = /^(.+)-(key|value)$/.exec(subject)?.[1]
   const [found] = topic ? await client.admin.topics.describe([topic], { includeAuthorizedOperations: true }) : []
   if (found !== undefined && found.error === undefined && found.authorizedOperations?.includes(needed)) return
+  if (await mayConfigureMissingTopic(client, topicOf(subject))) return
   const alternative = topic ? `, or ${needed} on ${topic}` : ''
   throw new HttpError(
     403,
     `This needs the permission alter-configs on the cluster${alternative}, together with describe`,
   )
+}
+
+/** Brokers report no permissions on a topic that does not exist, but they check AlterConfigs before they look for it. */
+async function mayConfigureMissingTopic({ admin }: Client, name: string): Promise<boolean> {
+  if (!/^[\w.-]{1,249}$/.test(name)) return false
+  const [outcome] = await admin.configs.alter([{ resource: { type: 'topic', name }, changes: [] }], {
+    validateOnly: true,
+  })
+  return outcome?.error?.errorName === 'UNKNOWN_TOPIC_OR_PARTITION'
 }
