@@ -71,8 +71,13 @@ export interface OperatorContext<K, V> extends ProcessorContext<K, V> {
   warnOnce(message: string): void
   /** Counts and reports a record that the operator cannot use, because its key or value is null. */
   dropIncomplete(record: StreamRecord<unknown, unknown>): void
-  /** Counts and logs a record that was skipped because its window had closed. */
-  dropLate(timestamp: number, record?: StreamRecord<unknown, unknown>): void
+  /** True if a record that is set aside must leave no write behind. */
+  readonly discardsFailedRecords: boolean
+  /**
+   * Counts and logs a record that was skipped because its window had closed. `option` accepts such records, in a step
+   * without a grace period.
+   */
+  dropLate(timestamp: number, record?: StreamRecord<unknown, unknown>, option?: string): void
   /** Like `dropLate`, for a record that is in some results although it was too late for others. */
   reportPartlyLate(timestamp: number): void
 }

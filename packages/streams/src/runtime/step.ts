@@ -176,8 +176,12 @@ export class Step implements OperatorContext<unknown, unknown> {
     return this.task.sourceRecord?.timestamp
   }
 
-  dropLate(timestamp: number, record = this.task.current!): void {
-    this.#reportLate(timestamp, record, this.task.sourceRecord)
+  get discardsFailedRecords(): boolean {
+    return this.task.settings.failedRecordEffects === 'discard'
+  }
+
+  dropLate(timestamp: number, record = this.task.current!, option?: string): void {
+    this.#reportLate(timestamp, record, this.task.sourceRecord, option)
   }
 
   dropIncomplete({ key, value }: AnyRecord): void {
@@ -207,11 +211,16 @@ export class Step implements OperatorContext<unknown, unknown> {
     this.#reportLate(timestamp, this.task.current!, undefined)
   }
 
-  #reportLate(timestamp: number, { key, value }: AnyRecord, diverted: RecordToProcess | undefined): void {
+  #reportLate(
+    timestamp: number,
+    { key, value }: AnyRecord,
+    diverted: RecordToProcess | undefined,
+    option?: string,
+  ): void {
     const { task } = this
     task.droppedCount++
     const [taskId, step, streamTime] = [task.id, this.name, task.time.limit]
-    task.host.reportLate?.({ taskId, step, timestamp, streamTime, count: ++this.#lateCount })
+    task.host.reportLate?.({ taskId, step, timestamp, streamTime, count: ++this.#lateCount }, option)
     // A record can be late for several hopping windows.
     if (this.#lastLate === this.processedCount) return
     this.#lastLate = this.processedCount

@@ -79,7 +79,7 @@ export interface TaskHost extends StoreHost {
   /** Logs a warning, such as for a dropped or skipped record. */
   warn(message: string, error?: unknown): void
   /** Called for every late record. A replay can have millions, so the host must not log each one. */
-  reportLate?(record: LateRecord): void
+  reportLate?(record: LateRecord, option?: string): void
   /** Like `reportLate`, for a record that is too far ahead of the wall clock. */
   reportAhead?(reason: string): void
   /** Like `reportLate`, for a record without the key or value that its step needs. */

@@ -67,10 +67,12 @@ export function instanceHost(
         { applicationId: settings.applicationId, ...record },
         record.missing === 'key' ? 'skipped a record without a key' : 'skipped a record without a value',
       ),
-    reportLate: (record) =>
+    reportLate: (record, option) =>
       limited.warn(
         { applicationId: settings.applicationId, ...record },
-        'skipped a record whose window had closed; a longer grace period accepts such records',
+        option === undefined
+          ? 'skipped a record whose window had closed; a longer grace period accepts such records'
+          : `skipped a record that was too far behind stream time; a longer time in the option ${option} accepts such records`,
       ),
   }
 }

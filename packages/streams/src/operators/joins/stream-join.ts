@@ -35,6 +35,9 @@ export function keepingWindow<K, V>(storeName: string): Processor<K, V, K, V> {
     const lastJoined = lastJoinedOf(context)
     const keep = (record: StreamRecord<K, V>) => {
       if (record.key === null) return
+      // Kafka Streams logs even an expired record. A longer grace period would restore it, and its replay would count twice.
+      if (context.discardsFailedRecords && lastJoined.record !== record && store.hasExpiredByNow(record.timestamp))
+        return context.dropLate(record.timestamp)
       store.put(record.key, record.value, record.timestamp)
       if (!store.hasExpired(record.timestamp)) return
       if (lastJoined.record === record) context.reportPartlyLate(record.timestamp)

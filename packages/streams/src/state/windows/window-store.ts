@@ -92,6 +92,12 @@ export class SerdeWindowStore<K, E> extends SerdeStore<K, Windowed<K>, E> implem
     return startMs <= this.#parts.times.expiredBefore
   }
 
+  /** Like `hasExpired`, but first catches up with the watermark, as a write does. */
+  hasExpiredByNow(startMs: number): boolean {
+    this.#parts.times.expire()
+    return this.hasExpired(startMs)
+  }
+
   expiresSegment(fromMs: number, toMs: number): boolean {
     return this.#parts.times.expiresSegment(fromMs, toMs)
   }
