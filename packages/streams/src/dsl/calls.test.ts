@@ -317,3 +317,15 @@ it('answers queries while it waits for a call at its close', { tags: 'slow' }, (
     expect(() => get(0)).toThrow('the state of the application is stopped')
   }),
 )
+
+it('names the options for the serdes of its internal topic', () => {
+  const buildWith = (serdes: object) => () => {
+    const builder = new StreamsBuilder()
+    const called = builder.stream(topic('other', text)).call(upper, { name: 'one' })
+    called.merge(builder.stream(topic('in', text))).call(upper, { name: 'two', ...serdes })
+    return builder.build()
+  }
+  expect(buildWith({})).toThrow(/its keys: .*the call two .*options key and input/)
+  expect(buildWith({ key: text.key })).toThrow(/its values: .*the call two .*options key and input/)
+  expect(buildWith({ key: text.key, input: text.value })).not.toThrow()
+})

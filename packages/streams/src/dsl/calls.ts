@@ -4,7 +4,7 @@ import { StreamsError } from '../errors.ts'
 import type { GraphNode } from '../graph/graph-node.ts'
 import { newRepartition } from '../graph/repartition.ts'
 import { CallOperator, type CallSpec } from '../operators/call.ts'
-import { rejectMisspelt } from '../option-names.ts'
+import { rejectUnknown } from '../option-names.ts'
 import { checkName } from '../topology/names.ts'
 import { processorNode, type StreamPart } from './stream-part.ts'
 
@@ -37,7 +37,7 @@ export function addCall<K, V, R>(
 ): StreamPart<K, R> {
   if (typeof options?.name !== 'string') throw new StreamsError('topology', 'a call needs the option name')
   const name = checkName(options.name)
-  rejectMisspelt(name, options, [
+  rejectUnknown(name, options, [
     'name',
     'concurrency',
     'timeout',
@@ -58,9 +58,10 @@ export function addCall<K, V, R>(
   let from = { ...stream, key }
   if (!canRunAhead(stream.node)) {
     const serdes = { key: key as Serde<unknown> | undefined, value: input as Serde<unknown> | undefined }
+    const serdeAdvice = `the call ${name} reads from an internal topic, so give it the options key and input`
     const node = graph.add(
       [stream.node],
-      newRepartition(graph, name, { ...serdes, canMerge: false, keepsNullKeys: true }),
+      newRepartition(graph, name, { ...serdes, serdeAdvice, canMerge: false, keepsNullKeys: true }),
     )
     from = { ...from, node, isRekeyed: false, sources: new Set([node.name]) }
   }

@@ -1,7 +1,7 @@
 import { string, topic } from '@ottla/client'
 import { describe, expect, it } from 'vitest'
-import { type KStream, StreamsBuilder } from '../index.ts'
-import { text } from '../testing/scene.ts'
+import { type KStream, type ProcessorContext, StreamsBuilder } from '../index.ts'
+import { Scene, text } from '../testing/scene.ts'
 import { TopologyTestDriver } from '../testing/topology-test-driver.ts'
 
 type Stream = KStream<string, string>
@@ -139,4 +139,61 @@ describe('expire', () => {
     await driver.advanceWallClockTime(1000)
     expect(read()).toEqual(['a=1', 'a=null'])
   })
+})
+
+it('names the option that lets deduplicate accept a late record', () =>
+  Scene.run(async (scene) => {
+    const builder = new StreamsBuilder()
+    const unique = builder.stream(topic('in', text)).deduplicate((value) => value, { within: '1s', store: 'seen' })
+    unique.to('out')
+    await scene.start('one', builder.build())
+    const nowMs = Math.floor(scene.client.clock.now())
+    for (const timestampMs of [nowMs, nowMs - 60_000])
+      await scene.client.produce('in', [{ key: 'k', value: String(timestampMs), timestampMs }])
+    const skipped = () => scene.warnings.filter((warning) => warning.startsWith('skipped a record'))
+    await scene.until(() => skipped().length > 0)
+    expect(skipped()).toEqual([expect.stringContaining('the option within')])
+  }))
+
+describe.each<[string, (input: Stream, more: object) => unknown]>([
+  ['deduplicate', (input, more) => input.deduplicate((value) => value, { ...more, within: '1s', store: 's' })],
+  ['unmatched', (input, more) => input.unmatched(input, { ...more, within: '1s', store: 's' })],
+  ['expire', (input, more) => input.expire({ ...more, after: '1s', store: 's' })],
+  ['call', (input, more) => input.call(async (value) => value, { ...more, name: 'call' })],
+])('the options of %s', (step, add) => {
+  const input = () => new StreamsBuilder().stream(topic('in', text))
+
+  it('must be known', () => {
+    expect(() => add(input(), { retention: '1h' })).toThrow(`retention is not an option of ${step}; it has `)
+  })
+
+  it('can take their serdes from a topic', () => {
+    expect(() => add(input(), topic('in', text))).not.toThrow()
+  })
+})
+
+it.each(['streamTime', 'wallClock'] as const)('gives only input tombstones metadata, in expire by %s', async (by) => {
+  const builder = new StreamsBuilder()
+  const expired: string[] = []
+  builder
+    .stream(topic('in', text), { tombstones: 'keep' })
+    .expire({ after: '1s', by, store: 'silent' })
+    .process(() => {
+      let context: ProcessorContext<string, null>
+      return {
+        init(given: ProcessorContext<string, null>) {
+          context = given
+        },
+        process({ key }) {
+          if (context.recordMetadata === undefined) expired.push(key)
+        },
+      }
+    })
+  const driver = new TopologyTestDriver(builder.build())
+  const input = driver.createInputTopic(topic('in', text))
+  for (const key of ['silent', 'deleted']) await input.pipeInput(key, 'v', 0)
+  await input.pipeInput('deleted', null, 1)
+  await input.pipeInput('deleted', null, 5000)
+  await driver.advanceWallClockTime(5000)
+  expect(expired).toEqual(['silent'])
 })

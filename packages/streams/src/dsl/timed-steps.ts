@@ -7,7 +7,7 @@ import { whenReady } from '../maybe-promise.ts'
 import { rememberingWithin, seenStore } from '../operators/duplicates.ts'
 import { operator } from '../operators/operator.ts'
 import { filtering, mappingValues, type ValueMapper } from '../operators/stateless.ts'
-import { rejectMisspelt } from '../option-names.ts'
+import { rejectUnknown } from '../option-names.ts'
 import type { Processor, ProcessorContext } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
 import { identitySerde } from '../serde/identity-serde.ts'
@@ -78,7 +78,7 @@ export function deduplicate<K, V>(
           throw new TypeError(`the id of a record must be a string or a number, not ${id === null ? id : typeof id}`)
         const verdict = judge([record.key, String(id)], record.timestamp)
         if (verdict === 'first') return context.forward(record)
-        if (verdict === 'late') context.dropLate(record.timestamp)
+        if (verdict === 'late') context.dropLate(record.timestamp, record, 'within')
       }
       return (record) => {
         const { key, value } = requireKey('deduplicate', record)
@@ -164,7 +164,7 @@ function prepare<K, V>(
   own: readonly string[],
 ): StreamPart<K, V> {
   if (typeof options?.store !== 'string') throw new StreamsError('topology', `${method} needs the option store`)
-  rejectMisspelt(method, options, ['store', 'key', 'value', 'isInMemory', ...own])
+  rejectUnknown(method, options, ['store', 'key', 'value', 'isInMemory', ...own])
   const { key = stream.key, value = stream.value } = options
   return partitionedByKey({ ...stream, key, value }, checkName(options.store))
 }

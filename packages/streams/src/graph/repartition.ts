@@ -7,6 +7,8 @@ import type { StepNames } from './step-names.ts'
 
 export interface RepartitionOptions extends Omit<RepartitionTraits, 'topic'> {
   readonly keepsNullKeys?: boolean
+  /** What the user should do if a serde is missing. */
+  readonly serdeAdvice?: string
   readonly partitionCount?: number | undefined
   readonly partitioner?: StreamPartitioner<unknown, unknown> | undefined
 }
@@ -46,6 +48,8 @@ export function repartitionNode(
     steps.source,
     (topology, parents, node) => {
       const keepsNullKeys = options.keepsNullKeys || node.hasBehind(({ acceptsNullKeys }) => acceptsNullKeys)
+      for (const part of ['key', 'value'] as const)
+        topology.serdeFor(steps.sink, part, options[part], options.serdeAdvice)
       topology.addInternalTopic({ name: topic, partitionCount })
       topology.addProcessor(steps.filter, () => droppingNullKeys(keepsNullKeys), { parents })
       topology.addSink(steps.sink, topic, { parents: [steps.filter], key, value, partitioner })

@@ -243,10 +243,11 @@ export class Topology implements TopologyParts {
     return this
   }
 
-  /** Returns the given serde or the default one, and throws if there is neither. */
-  serdeFor<T>(owner: string, part: 'key' | 'value', serde: Serde<T> | undefined): Serde<unknown> {
+  /** Returns the given serde or the default one, and throws if there is neither. `advice` ends the error's message. */
+  serdeFor<T>(owner: string, part: 'key' | 'value', serde: Serde<T> | undefined, advice?: string): Serde<unknown> {
     const found = (serde ?? this.#defaults[part]) as Serde<unknown> | undefined
-    if (found === undefined) throw new StreamsError('topology', `${owner} needs a serde for its ${part}s`)
+    if (found === undefined)
+      throw new StreamsError('topology', `${owner} needs a serde for its ${part}s${advice ? `: ${advice}` : ''}`)
     return found
   }
 
