@@ -56,7 +56,7 @@ function consumerRun(
     name,
     hasBatches,
     keepsKeyOrder: true,
-    start(stage, code) {
+    start(stage, { closeTimeoutMs: _givenToClose, ...code }) {
       const client = stage.client({ defaults: 'safe-v2' })
       const consumer = client.consumer({ groupId: 'g', topics: ['b'] })
       return { client, running: run(consumer, code, client), health: () => consumer.health() }
@@ -112,7 +112,7 @@ function queueRun(
     hasBatches,
     keepsKeyOrder: false,
     prepare: (client) => client.admin.configs.alter([{ resource: { type: 'group', name: 'g' }, changes }]),
-    start(stage, code) {
+    start(stage, { closeTimeoutMs: _givenToClose, ...code }) {
       const client = stage.client({ defaults: 'safe-v2' })
       const worker = client.shareConsumer({ groupId: 'g', topics: ['b'] })
       return { client, running: run(worker, code), health: () => worker.health() }
