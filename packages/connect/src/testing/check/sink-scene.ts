@@ -50,6 +50,8 @@ export class SinkScene {
   /** The offset after the last record that `put` has accepted, by partition. */
   readonly #accepted = PARTITIONS.map(() => 0)
   readonly #contexts = new Map<number, SinkContext>()
+  /** How often each task has been given a batch, empty or not, since the last request for a commit. */
+  readonly #putCounts = new Map<number, number>()
   #lastId = 0
 
   static async open(trial: SinkTrial): Promise<SinkScene> {
@@ -122,6 +124,7 @@ export class SinkScene {
   }
 
   requestCommit(): void {
+    this.#putCounts.clear()
     for (const context of this.#contexts.values()) context.requestCommit()
   }
 
@@ -140,7 +143,7 @@ export class SinkScene {
       this.requestCommit()
       return (await this.verify()).every((offset, partition) => offset === this.#logs[partition]!.length)
     })
-    if (isDrained) return
+    if (isDrained) return this.#outlastCommitRequest()
     const reason =
       trial.errorCount > errorCount
         ? trial.lastError!.message
@@ -161,6 +164,15 @@ export class SinkScene {
     const repeated = this.trial.isExactlyOnce ? repeatedIn(written.filter((id) => ids.includes(id))) : []
     if (repeated.length > 0) throw new Problem(`records are written more than once (${idsText(repeated)})`)
     return committed
+  }
+
+  /** A request that is still open would commit the next records. A task serves it between two calls of `put`. */
+  async #outlastCommitRequest(): Promise<void> {
+    await this.trial.becomes(() =>
+      [...this.#contexts].every(
+        ([taskId, context]) => context.assignment().length === 0 || (this.#putCounts.get(taskId) ?? 0) >= 2,
+      ),
+    )
   }
 
   async #readCommitted(): Promise<number[]> {
@@ -191,6 +203,7 @@ export class SinkScene {
             ({ originalPartition, originalOffset }) => [originalPartition, originalOffset + 1] as const,
           )
           context.timeout(PACE_MS)
+          this.#putCounts.set(context.taskId, (this.#putCounts.get(context.taskId) ?? 0) + 1)
           if (records.length === 0 && this.skipsEmptyPuts) return
           await task.put(records, call)
           for (const [partition, end] of ends) this.#accepted[partition] = end
