@@ -35,6 +35,7 @@ export const quotedFigures: Readonly<Record<string, Quote>> = {
   'idle-mb': quote('memory', /^idle$/, own('residentMb')),
   'replicated-percent': quote('cluster', /^acks=all/, own('share')),
   'client-cpu-ratio': quote('client', /./, own('cpuOfBestOther')),
+  'cdc-cpu-ratio': quote('cdc', /./, ratio('cpuUs')),
   'streams-cpu-ratio': quote('streams', /./, ratio('cpuPerMillion')),
   'sql-stateless-cpu-ratio': quote('sql', /filter|projection/, ratio('perCpuSecond')),
   'sql-stateful-cpu-ratio': quote('sql', /count|window|join/, ratio('perCpuSecond')),

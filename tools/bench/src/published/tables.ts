@@ -228,8 +228,25 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
     columns: { 'Records/s': own('linesPerSecond'), 'Ready ms': own('readyMs'), MB: own('residentMb') },
   },
   cdc: {
-    args: ['cdc', '--only', 'snapshot', 'streaming', '--rows', '300000'],
-    columns: { 'Rows/s': own('rowsPerSecond'), 'CPU µs per row': own('cpuUs'), MB: own('peakMb') },
+    args: ['cdc', '--only', 'snapshot', 'streaming', '--rows', '300000', '--peer', 'kafka'],
+    columns: {
+      'Rows/s': own('rowsPerSecond'),
+      'Rate ratio': ratio('rowsPerSecond'),
+      'CPU µs per row': own('cpuUs'),
+      'CPU ratio': ratio('cpuUs'),
+      ...memory('peakMb'),
+    },
+  },
+  replication: {
+    args: ['cdc', '--replication'],
+    columns: {
+      'Rows/s': own('rowsPerSecond'),
+      'Rate ratio': ratio('rowsPerSecond'),
+      'Rows/s with events': peer('rowsPerSecond'),
+      'CPU µs per row': own('cpuUs'),
+      'CPU µs, peer': peer('cpuUs', 1),
+      MB: own('peakMb'),
+    },
   },
   sync: {
     args: ['cdc', '--sync', '--rows', '5000000', '--rounds', '1', '--peer', '../ottla-0.5.0'],
