@@ -18,7 +18,7 @@ interface Watched {
 interface CaughtUp {
   /** Why the copy has not caught up. */
   readonly problem?: string | undefined
-  /** Differs after the source connector has read or altered the table. */
+  /** Differs after the source connector has read or altered the table, or has written more of its changes. */
   readonly version?: string | undefined
 }
 
@@ -35,25 +35,28 @@ export class CopyWatch {
     const { connectors, client, name, timeoutMs } = this.#watched
     const startMs = performance.now()
     let end: number | undefined
+    let endLayout: string | undefined
     for (await delay(afterMs); ; await delay(POLL_MS)) {
       const { source, sink } = await connectors.findWhole(name)
       const { state, topic = '', reason, stale, read_ms, mark } = (await connectors.readTables(name)).get(table) ?? {}
-      const version = `${read_ms} ${mark}`
+      const layout = `${read_ms} ${mark}`
+      // A whole read or alteration can fall between two polls, and its records are behind the end that was noted before.
+      if (layout !== endLayout) [end, endLayout] = [undefined, layout]
       const stop = (await connectors.listGaps(name)).find(
         ({ code, subject }) =>
           ['TABLE_STOPPED', 'TABLE_BLOCKED', 'COPY_INCOMPLETE'].includes(code) && subject === topic,
       )
       const failure =
         findFailure(source) ?? findFailure(sink) ?? (state === 'stopped' ? `it is stopped: ${reason}` : undefined)
-      if (failure !== undefined) return { problem: failure, version }
-      if (stop?.code === 'TABLE_BLOCKED') return { problem: stop.message, version }
+      if (failure !== undefined) return { problem: failure }
+      if (stop?.code === 'TABLE_BLOCKED') return { problem: stop.message }
       const waitedMs = performance.now() - startMs
       if ((state !== 'streaming' && state !== 'polled') || stale) end = undefined
       else if ((source.status?.connector.lag_ms ?? 0) <= Math.max(waitedMs, NOTICE_MS))
         end ??= (await readEnds(client, name)).get(topic) ?? 0
       if (end !== undefined && ((await readApplied(connectors.api, name)).get(topic) ?? 0) >= end)
-        return { problem: stop?.message, version }
-      if (waitedMs > timeoutMs) return { problem: stop?.message ?? 'the copy has not caught up within --wait', version }
+        return { problem: stop?.message, version: `${layout} ${end}` }
+      if (waitedMs > timeoutMs) return { problem: stop?.message ?? 'the copy has not caught up within --wait' }
     }
   }
 }

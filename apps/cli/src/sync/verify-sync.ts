@@ -103,7 +103,7 @@ function isBad({ differences, missingColumns }: Outcome): boolean {
   return differences?.length !== 0 || missingColumns?.length !== 0
 }
 
-/** Compares a second time if the connector has changed the copy's columns or read it again meanwhile, as it does after a migration. */
+/** Compares a second time if the copy has changed meanwhile, as it does after a migration or a pause of the source connector. */
 async function verifyOne(table: SourceTable, verifying: Verifying): Promise<Outcome> {
   const { watch } = verifying
   const label = labelOf(table)
