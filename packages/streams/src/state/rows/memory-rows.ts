@@ -12,6 +12,7 @@ const DELETED_ADDRESS = -2
 const KEY_OVERHEAD_BYTES = 64
 /** The amount of overwritten data that is always tolerated, so that small stores rarely compact. */
 const GARBAGE_BYTES_MIN = 256 * 1024
+const ADDRESSES_MIN = 8
 
 /**
  * An in-memory map of binary keys and values. A sorted index is built only on the first range scan, because most stores
@@ -22,8 +23,8 @@ export class MemoryRows implements RowTable {
   size = 0
   /** A deleted key stays here until the next compaction. */
   #keys = new PackedKeys()
-  /** The address of each key's value. */
-  #addresses: number[] = []
+  /** The address of each key's value. A growing array on the heap would make V8 enlarge its young generation. */
+  #addresses = new Float64Array(ADDRESSES_MIN)
   #arena = new ValueArena()
   #sorted: SortedSet<number> | undefined
   #keyBytes = 0
@@ -49,6 +50,7 @@ export class MemoryRows implements RowTable {
   set(key: RowKey, value: Uint8Array): void {
     const found = this.#keys.find(key)
     const index = found < 0 ? this.#keys.addMissing() : found
+    if (index === this.#addresses.length) this.#growAddresses()
     const previous = found < 0 ? DELETED_ADDRESS : this.#addresses[index]!
     this.#addresses[index] = value === TOMBSTONE ? TOMBSTONE_ADDRESS : this.#arena.add(value)
     if (previous !== DELETED_ADDRESS) {
@@ -96,7 +98,7 @@ export class MemoryRows implements RowTable {
 
   close(): void {
     this.#keys = new PackedKeys()
-    this.#addresses = []
+    this.#addresses = new Float64Array(ADDRESSES_MIN)
     this.#arena = new ValueArena()
     this.#sorted = undefined
     this.size = 0
@@ -110,16 +112,22 @@ export class MemoryRows implements RowTable {
     return address === TOMBSTONE_ADDRESS ? TOMBSTONE : undefined
   }
 
+  #growAddresses(): void {
+    const grown = new Float64Array(2 * this.#addresses.length)
+    grown.set(this.#addresses)
+    this.#addresses = grown
+  }
+
   #release(address: number): void {
     if (address >= 0) this.#arena.release(address)
     if (this.memoryBytes > 2 * (this.#arena.liveBytes + this.#keyBytes) + GARBAGE_BYTES_MIN) this.#compact()
   }
 
   #compact(): void {
-    const [keys, addresses, arena] = [this.#keys, this.#addresses, this.#arena]
+    const [keys, addresses, arena] = [this.#keys, this.#addresses.subarray(0, this.#keys.count), this.#arena]
     if (this.#deletedKeyBytes < this.#keyBytes / 2) {
       this.#arena = new ValueArena()
-      this.#addresses = addresses.map((address) => (address < 0 ? address : this.#arena.add(arena.view(address))))
+      addresses.set(addresses.map((address) => (address < 0 ? address : this.#arena.add(arena.view(address)))))
       return
     }
     this.close()
