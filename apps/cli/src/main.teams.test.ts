@@ -1,16 +1,23 @@
 // @ts-nocheck
 
-import { writeFileSync } from 'node:fs'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { createServer } from 'node:http'
 import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
+import { fileURLToPath } from 'node:url'
 import { BadRecordError, string } from '@ottla/client'
 import { findPostgres, startPostgres } from '@ottla/connect-databases/testing'
 import { KafkaStreams, StreamsBuilder } from '@ottla/streams'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { runOttla } from './testing/run-ottla.ts'
-import { ALL_SERVICES, createSite, eventually, formatNode } from './testing/secured-platform.ts'
+import { ALL_SERVICES, createSite, eventually, findAddresses, formatNode } from './testing/secured-platform.ts'
 import { addTeams, connectorLoginOf } from './testing/team-grants.ts'
 
 const SLOW = { tags: 'slow', timeout: 400_000 }
+const CLI = fileURLToPath(new URL('../bin/ottla.js', import.meta.url))
+const INTEGRATION = fileURLToPath(new URL('../../../examples/integration', import.meta.url))
 
 /** Starts a cluster on which the teams `shop` and `bank` and the services have only the permissions of the manual. */
 async function startShared() {
@@ -30,6 +37,7 @@ async function startShared() {
     site,
     node,
     shop,
+    login,
     registry,
     async ottla(...args) {
       const { code, out, err } = await runOttla(...args, '--command-config', login)
@@ -85,6 +93,13 @@ test('a team runs applications and tools with the permissions of the manual', SL
   expect(copied).toMatchObject({
     code: 1,
     err: expect.stringContaining('lacks DescribeConfigs on the topic shop.orders'),
+  })
+  expect(
+    await runOttla('topics', 'describe', 'shop.orders', '--command-config', node.writeLogin('bank', {})),
+  ).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/settings: unknown\n.*PARTITION/s),
+    err: expect.stringMatching(/the settings of shop.orders could not be read.*DescribeConfigs/s),
   })
 
   await ottla('configs', 'set', '--group', 'shop.workers', 'share.auto.offset.reset=earliest')
@@ -178,6 +193,70 @@ test.skipIf(!findPostgres())('a team runs a sync with the permissions of the man
   expect(await sync('status', 'shop')).toContain('streaming')
   await sync('delete', 'shop', '--yes')
 })
+
+test.skipIf(!findPostgres())(
+  'a team runs an integration on its own worker with the permissions of the manual',
+  SLOW,
+  async () => {
+    const { site, login, ottla, read } = await startShared()
+    const server = await startPostgres()
+    onTestFinished(() => server.stop())
+    await server.sql('postgres', "CREATE ROLE shop LOGIN REPLICATION PASSWORD 'secret'")
+    await server.sql('postgres', 'CREATE DATABASE shop OWNER shop')
+    await server.sql('shop', `SET ROLE shop; ${readFileSync(join(INTEGRATION, 'outbox.sql'), 'utf8')}`)
+    const sent = new Set()
+    let isCustomerKnown = false
+    const api = createServer(async (request, response) => {
+      if (request.method === 'PUT') for (const { id } of await json(request)) sent.add(id)
+      response.writeHead(request.url === '/customers/8' && !isCustomerKnown ? 404 : 200).end('{}')
+    })
+    await once(api.listen(0, '127.0.0.1'), 'listening')
+    onTestFinished(() => void api.close())
+    const url = `http://127.0.0.1:${api.address().port}`
+    const [listen] = await findAddresses(1)
+    const variables = { SOURCE_HOST: '127.0.0.1', SOURCE_PORT: String(server.port), SOURCE_PASSWORD: 'secret' }
+    for (const entry of Object.entries({ ...variables, CUSTOMERS_URL: url, CRM_URL: url })) vi.stubEnv(...entry)
+    vi.stubEnv('OTTLA_CONNECT_URL', `http://${listen}`)
+
+    // The job's files change only in their names.
+    const copy = (name, change) => {
+      writeFileSync(join(site, name), change(readFileSync(join(INTEGRATION, name), 'utf8')))
+      return join(site, name)
+    }
+    const settings = copy('worker.properties', (text) => text.replaceAll('=integration', '=shop.integration'))
+    const file = copy('kafka.yaml', (text) =>
+      text
+        .replace(/outbox\.event\.order|crm-dead|(?<=^ {2})(outbox|crm)(?=:)/gm, 'shop.$&')
+        .replace(
+          /^ +transforms: outbox\n/m,
+          '$&      transforms.outbox.route.topic.replacement: shop.outbox.event.order\n',
+        ),
+    )
+    const worker = spawn(
+      process.execPath,
+      [CLI, 'connect', 'start', settings, '--listen', listen, '--command-config', login],
+      {
+        cwd: INTEGRATION,
+      },
+    )
+    onTestFinished(() => void worker.kill('SIGKILL'))
+    let log = ''
+    for (const stream of [worker.stdout, worker.stderr]) stream.on('data', (chunk) => (log += chunk))
+    await eventually(async () => expect((await fetch(`http://${listen}/health`).catch(() => ({}))).ok, log).toBe(true))
+    await ottla('apply', file, '--yes')
+
+    await server.sql(
+      'shop',
+      `INSERT INTO outbox SELECT gen_random_uuid(), 'order', n, 'Placed', jsonb_build_object('id', n, 'customerId', n)
+    FROM generate_series(7, 8) n`,
+    )
+    await eventually(async () => expect([[...sent], (await read('shop.crm-dead')).length], log).toEqual([[7], 1]))
+    isCustomerKnown = true
+    await ottla('dead-letters', 'replay', 'shop.crm-dead', '--yes')
+    await eventually(() => expect([...sent], log).toEqual([7, 8]))
+    expect(log).not.toMatch(/AUTHORIZATION_FAILED|bank/)
+  },
+)
 
 test('a team registers a schema without a topic in the console, but only within its prefix', SLOW, async () => {
   const { node } = await startShared()

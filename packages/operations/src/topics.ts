@@ -44,9 +44,17 @@ export async function describeTopic(client: Client, topic: TopicMetadata) {
   return { ...overrides, partitions }
 }
 
-/** Like `describeTopic`, but offsets that an outage makes unavailable are `null`. */
+/** Like `describeTopic`, but offsets that an outage makes unavailable are `null`, and so are settings that the user may not see. */
 export async function describeTopics(client: Client, topics: readonly TopicMetadata[], onGap: OnGap) {
-  const overrides = await Promise.all(topics.map((topic) => describeOverrides(client, topic)))
+  const overrides = await Promise.all(
+    topics.map((topic) =>
+      describeOverrides(client, topic).catch((error: unknown) => {
+        if (!(error instanceof KafkaError) || error.errorName !== 'TOPIC_AUTHORIZATION_FAILED') throw error
+        onGap(`the settings of ${topic.name}`, error)
+        return { ...identify(topic), configs: null }
+      }),
+    ),
+  )
   const [starts, ends] = await findOffsets(client, topicPartitions(topics), ['earliest', 'latest'], onGap)
   return topics.map(({ name: topic, partitions }, index) => ({
     ...overrides[index]!,
@@ -60,12 +68,11 @@ export async function describeTopics(client: Client, topics: readonly TopicMetad
 async function describeOverrides({ admin }: Client, topic: TopicMetadata) {
   const [described] = succeeded(await admin.configs.describe([{ type: 'topic', name: topic.name }]))
   const changed = described!.settings.filter(({ source }) => source === 'topic')
-  return {
-    name: topic.name,
-    id: topic.id ?? null,
-    isInternal: topic.isInternal,
-    configs: Object.fromEntries(changed.map(({ name, value }) => [name, value])),
-  }
+  return { ...identify(topic), configs: Object.fromEntries(changed.map(({ name, value }) => [name, value])) }
+}
+
+function identify({ name, id, isInternal }: TopicMetadata) {
+  return { name, id: id ?? null, isInternal }
 }
 
 /**

@@ -137,7 +137,7 @@ async function describe(named: string[], options: Common & { topic?: string[] })
       return
     }
     for (const { name, id, configs, partitions } of described) {
-      const pairs = Object.entries(configs).map(([key, value]) => `${key}=${value}`)
+      const pairs = configs === null ? ['unknown'] : Object.entries(configs).map(([key, value]) => `${key}=${value}`)
       process.stdout.write(`${name}  ${id ?? ''}\n`)
       if (pairs.length > 0) process.stdout.write(`settings: ${pairs.join(' ')}\n`)
       process.stdout.write(`${tableOf(partitions, ['partition', 'leader', 'replicas', 'isr', 'earliest', 'latest'])}\n`)
