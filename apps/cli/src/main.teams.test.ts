@@ -79,7 +79,14 @@ test('a team runs applications and tools with the permissions of the manual', SL
     if (Buffer.from(value).toString() === 'bad') throw new BadRecordError('it is bad')
   }
 
-  const consumer = shop.consumer({ groupId: 'shop.billing', topics: ['shop.orders'], autoOffsetReset: 'earliest' })
+  const billing = { groupId: 'shop.billing', topics: ['shop.orders'], autoOffsetReset: 'earliest' }
+  const denied = shop.consumer(billing)
+  await expect(denied.run({ eachRecord: handle, onFailure: { deadLetterTopic: 'dead' } })).rejects.toThrow(
+    'needs the permission Write on the topic dead to set aside the record at offset 1 of shop.orders-0',
+  )
+  await denied.close()
+
+  const consumer = shop.consumer(billing)
   const consuming = consumer.run({ eachRecord: handle, onFailure: { deadLetterTopic: 'shop.dead' } })
   await eventually(async () => expect(await read('shop.dead')).toEqual(['bad']))
   await Promise.all([consumer.close(), consuming])

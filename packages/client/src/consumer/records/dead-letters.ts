@@ -157,13 +157,20 @@ export class DeadLetters {
     const ours: string[] = Object.values(failureHeaders)
     // A dead letter keeps this header, because it may be replayed into a retry topic.
     if (next !== undefined) ours.push(RETRIED_TOPIC_HEADER)
-    await send(next?.topic ?? deadLetterTopic, {
-      ...bytes,
-      headers: [
-        ...headers.filter(({ key }) => !ours.includes(key)),
-        ...Object.entries(added).map(([key, text]) => ({ key, value: encoder.encode(text) })),
-      ],
-    })
+    const target = next?.topic ?? deadLetterTopic
+    try {
+      await send(target, {
+        ...bytes,
+        headers: [
+          ...headers.filter(({ key }) => !ours.includes(key)),
+          ...Object.entries(added).map(([key, text]) => ({ key, value: encoder.encode(text) })),
+        ],
+      })
+    } catch (cause) {
+      if (!(cause instanceof KafkaError) || cause.errorName !== 'TOPIC_AUTHORIZATION_FAILED') throw cause
+      const text = `the consumer's user needs the permission Write on the topic ${target} to set aside the record at offset ${record.offset} of ${record.topic}-${record.partition}`
+      throw new KafkaError(cause.errorName, text, { cause })
+    }
     this.#watch.onForwarded({ ...locate(record), error }, next === undefined)
   }
 }
