@@ -49,7 +49,7 @@ export function formatTable(verdicts: readonly Verdict[], sizes: ReadonlyMap<Job
   ]
   const lines = rows.map((row) =>
     row
-      .map((text) => text.padEnd(19))
+      .map((text) => text.padEnd(20))
       .join('')
       .trimEnd(),
   )
