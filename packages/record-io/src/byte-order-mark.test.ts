@@ -24,6 +24,10 @@ describe('ByteOrderMark', () => {
     expect(unmarked('\xfe\xff', utf16('né😀\n').swap16()).toString()).toBe('né😀\n')
   })
 
+  it('names UTF-32, which would otherwise pass for UTF-16 with zeros', () => {
+    expect(() => unmarked('\xff\xfe\0\0a\0\0\0')).toThrow('the input is UTF-32')
+  })
+
   it.each(['', 'a', '\xef', '\xef\xbb', '\xef\xbbx', '\xff\xfe', '\xff\xfeab\n', '\xff\xffa\0', 'a\xef\xbb\xbf'])(
     'leaves %j unchanged',
     (text) => {

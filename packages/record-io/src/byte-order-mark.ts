@@ -26,6 +26,8 @@ export class ByteOrderMark {
     if (head.subarray(0, 3).equals(utf8Mark)) return head.subarray(3)
     const encoding =
       head[0] === 0xff && head[1] === 0xfe ? 'utf-16le' : head[0] === 0xfe && head[1] === 0xff ? 'utf-16be' : ''
+    if (head.subarray(0, 4).equals(utf32Mark))
+      throw new InputError('the input is UTF-32, which cannot be read; save it as UTF-8')
     // Real UTF-16 text has a zero byte by the end of its first line. If there is none, the input's first bytes only
     // happen to look like a byte-order mark.
     if (encoding === '' || !head.includes(0)) return head
@@ -45,6 +47,8 @@ export class ByteOrderMark {
 }
 
 const utf8Mark = Buffer.from([0xef, 0xbb, 0xbf])
+/** It begins like the mark of UTF-16. */
+const utf32Mark = Buffer.from([0xff, 0xfe, 0, 0])
 
 /** Whether these bytes could still become a byte-order mark, so that more are needed. */
 function mayBeMark(head: Buffer): boolean {

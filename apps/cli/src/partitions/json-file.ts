@@ -1,11 +1,9 @@
-import { readTextFile, TextFileError } from '@ottla/app-kit/text-file'
-import type { DecodedText } from '@ottla/platform'
+import { readUnicodeFile, TextFileError } from '@ottla/app-kit/text-file'
 import { InputError } from '../errors/report.ts'
 
 /** Parses a JSON file, with or without a byte-order mark. Errors name the file and the cause. */
 export function readJsonFile(path: string): unknown {
-  const { text, isLatin1 } = readFile(path)
-  if (isLatin1) throw new InputError(`${path} is neither UTF-8 nor UTF-16: save it as UTF-8`)
+  const text = readFile(path)
   if (text.trim() === '') throw new InputError(`${path} is empty`)
   try {
     return JSON.parse(text)
@@ -14,9 +12,9 @@ export function readJsonFile(path: string): unknown {
   }
 }
 
-function readFile(path: string): DecodedText {
+function readFile(path: string): string {
   try {
-    return readTextFile(path)
+    return readUnicodeFile(path)
   } catch (error) {
     if (error instanceof TextFileError) throw new InputError(error.message, { cause: error })
     throw error

@@ -23,7 +23,7 @@ it('reads files with byte-order marks, UTF-16 and Windows line endings', () => {
   expect(read(save('a.avsc', `\ufeff${text.replace('\n', '\r\n')}`)).text).toBe(text)
   expect(read(save('b.avsc', Buffer.from(`\ufeff${text}`, 'utf16le'))).text).toBe(text)
   expect(() => read(save('c.avsc', Buffer.from(`\n\n${text}`, 'latin1')))).toThrow(
-    'c.avsc: line 3 is neither UTF-8 nor UTF-16: save the file as UTF-8',
+    'c.avsc: line 3 is not UTF-8, but in an encoding such as Windows-1252; save the file as UTF-8',
   )
   expect(() => read(save('d.proto', ' \n'))).toThrow('d.proto is empty')
 })

@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { dirname, extname, join, relative, resolve } from 'node:path'
-import { readTextFile, TextFileError } from '@ottla/app-kit/text-file'
+import { readUnicodeFile, TextFileError } from '@ottla/app-kit/text-file'
 import {
   avroNamesIn,
   InvalidJsonError,
@@ -88,12 +88,9 @@ export class SchemaFiles {
 /** Reads a schema file in UTF-8 or UTF-16, and normalizes line endings to LF as in the registry. */
 function readSchemaText(path: string): string {
   try {
-    const { text, isLatin1 } = readTextFile(path)
+    const text = readUnicodeFile(path)
     if (text.trim() === '') throw new InputError(`${path} is empty`)
-    if (!isLatin1) return text.replaceAll(/\r\n?/g, '\n')
-    const before = text.slice(0, text.search(/[\x80-\xff]/))
-    const line = before.split(/\r\n?|\n/).length
-    throw new InputError(`${path}: line ${line} is neither UTF-8 nor UTF-16: save the file as UTF-8`)
+    return text
   } catch (error) {
     if (error instanceof TextFileError) throw new InputError(error.message, { cause: error })
     throw error

@@ -1,25 +1,22 @@
-import { isUtf8 } from 'node:buffer'
-import { readFileSync } from 'node:fs'
-import { ByteOrderMark } from '@ottla/record-io'
+import { decodeUnicode, readUnicodeFile, TextFileError } from '@ottla/app-kit/text-file'
 import { UsageError } from '../errors/user-errors.ts'
 
 /** Reads a UTF-8 or UTF-16 file, and converts its line ends to line feeds. */
 export function readScript(file: string): string {
-  let bytes: Buffer
-  try {
-    bytes = readFileSync(file)
-  } catch (cause) {
-    throw new UsageError(`${file} cannot be read: ${(cause as Error).message}`, { cause })
-  }
-  return decodeScript(bytes, file)
+  return asUsageError(() => readUnicodeFile(file))
 }
 
 export function decodeScript(bytes: Buffer, origin: string): string {
-  const mark = new ByteOrderMark()
-  const text = Buffer.concat([mark.push(bytes), mark.end()])
-  if (!isUtf8(text) || text.includes(0))
-    throw new UsageError(`${origin} is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8`)
-  return text.toString().replace(/\r\n?/g, '\n')
+  return asUsageError(() => decodeUnicode(bytes, origin))
+}
+
+/** The shell continues after a `UsageError`, as in `RUN SCRIPT`. */
+function asUsageError(read: () => string): string {
+  try {
+    return read()
+  } catch (cause) {
+    throw cause instanceof TextFileError ? new UsageError(cause.message, { cause }) : cause
+  }
 }
 
 /** Parses the values of `--define`. The names are converted to upper case, because variables ignore case. */

@@ -1,5 +1,5 @@
 import { type Logger, parseProperties } from '@ottla/platform'
-import { readTextFile, TextFileError } from './text-file.ts'
+import { readTextFileQuietly, TextFileError } from './text-file.ts'
 
 export interface SettingsFile {
   readonly entries: ReadonlyMap<string, string>
@@ -11,7 +11,7 @@ export interface SettingsFile {
 
 /** Reads a Java properties file. Throws `TextFileError` if it cannot be read or decoded. */
 export function readSettingsFile(path: string): SettingsFile {
-  const { text, isLatin1 } = readTextFile(path)
+  const { text, isLatin1 } = readTextFileQuietly(path)
   const { entries, repeated, malformed } = parseProperties(text)
   if (malformed.length > 0) {
     throw new TextFileError(`${path} has a \\u without four hex digits after it, at ${malformed.join(', ')}`)

@@ -1,5 +1,5 @@
 import { type BrokerSettings, brokerDefinition, brokerSettingOf, type ConfigLayers } from '@ottla/broker-config'
-import type { Disk } from '@ottla/platform'
+import { bufferOf, type Disk, decodeText } from '@ottla/platform'
 import { Secret } from '@ottla/platform/config'
 import { SecurityConfigError } from '@ottla/security'
 import { type JaasLogin, parseJaasConfig, parseJaasFile } from '@ottla/security/server'
@@ -101,7 +101,7 @@ export function revealed(settings: BrokerSettings): RevealedSettings {
 export async function readJaasFile(path: string | undefined, disk: Disk): Promise<JaasSections> {
   if (path === undefined) return new Map()
   try {
-    return parseJaasFile(new TextDecoder().decode(await disk.readFile(path)))
+    return parseJaasFile(decodeText(bufferOf(await disk.readFile(path))).text)
   } catch (error) {
     const reason = (error as Error).message.replace(/^sasl\.jaas\.config cannot be read: /, '')
     throw new SecurityConfigError(`java.security.auth.login.config=${path} cannot be read: ${reason}`, { cause: error })

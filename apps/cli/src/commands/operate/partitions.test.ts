@@ -150,7 +150,7 @@ describe('ottla partitions', () => {
     }
     const plan = (...entries: string[]) => `{"version":1,"partitions":[${entries.join()}]}`
     const entry = '{"topic":"orders","partition":0,"replicas":[2]}'
-    expect(await tried(Buffer.from(`${entry}é`, 'latin1'))).toBe('is neither UTF-8 nor UTF-16: save it as UTF-8')
+    expect(await tried(Buffer.from(`${entry}é`, 'latin1'))).toMatch(/^line 1 is not UTF-8, .*save the file as UTF-8$/)
     expect(await tried('')).toBe('is empty')
     expect(await tried('{"version":1,')).toMatch(/^is not valid JSON: .+/)
     expect(await tried('{"version":9,"partitions":[]}')).toBe('has version 9; only 1 is known')

@@ -67,11 +67,9 @@ async function readText(disk: Files, path: string, at?: Place): Promise<string> 
   const bytes = await disk.readFile(path).catch((cause: unknown) => {
     throw new InputError(`${at ? `${at()}: ` : ''}cannot read ${path}: ${messageOf(cause)}`, { cause })
   })
-  const decoded = decodeText(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
-  const text = decoded.text.replace(/\r\n?/g, '\n')
-  if (!decoded.isLatin1) return text
-  const line = text.slice(0, text.search(/[\x80-\xff]/)).split('\n').length
-  throw new InputError(`${path}:${line}: this line is neither UTF-8 nor UTF-16; save the file as UTF-8`)
+  const { text, problem } = decodeText(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length))
+  if (problem !== undefined) throw new InputError(`${path}: ${problem}`)
+  return text.replace(/\r\n?/g, '\n')
 }
 
 /** Reads a Kubernetes resource, or a list of them as kubectl prints it. */
