@@ -69,6 +69,17 @@ export function variablesIn(expression: string): string[] {
   return VARIABLE_NAMES.filter((name) => new RegExp(`\\b${name}\\b`).test(expression))
 }
 
+/**
+ * Returns a warning if the expression has an integer that a JavaScript number cannot hold, and reads parsed JSON.
+ * Neighbouring integers then compare as equal.
+ */
+export function describeRounding(expression: string): string | undefined {
+  if (!variablesIn(expression).some((name) => name === 'key' || name === 'value')) return undefined
+  const large = expression.match(/(?<![\w.])\d{16,}(?=n?\b(?!\.))/g)?.find((digits) => !Number.isSafeInteger(+digits))
+  if (large === undefined) return undefined
+  return `compares JSON numbers above 2^53 after rounding them, so ${large} can match its neighbours. For an exact match, search the text, as in valueText.includes('${large}')`
+}
+
 export function filterInputOf(record: ShownRecord, names: readonly string[], expression: string): FilterInput {
   const { topic, partition, offset } = record
   const avroBranches = record.avro?.branches.filter((name) => expression.includes(name))

@@ -19,9 +19,6 @@ export function jsonLineReader(options: RowOptions): (line: Buffer) => RecordToP
     if (isExported) return recordOfJson(line)
     // `membersOf` expects one character per byte.
     const text = line.toString('latin1')
-    if (isExported === undefined && /^\s*\[/.test(text)) {
-      throw new UsageError("this is a JSON array, but each line must be one object; convert the file with jq -c '.[]'")
-    }
     requireObject(text, line)
     const members = membersOf(text)
     const names = members.map(({ name }) => name)

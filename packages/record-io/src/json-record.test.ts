@@ -68,7 +68,8 @@ it('accepts Base64 for binary data, alone or together with the lossy text', () =
 it.each([
   ['x', 'not JSON'],
   ['{"value":1', 'not JSON'],
-  ['[1]', 'not a JSON object'],
+  ['[1]', 'this is a JSON array'],
+  ['[', 'this is a JSON array'],
   ['null', 'not a JSON object'],
   ['{"valeu":1}', 'unknown field valeu'],
   ['{"value":1,"value":2}', 'value is given twice'],

@@ -75,6 +75,8 @@ function isGiven(text: string | undefined): text is string {
 
 /** Throws unless the line is a JSON object. `text` is the line with one character per byte. */
 export function requireObject(text: string, line: Buffer): void {
+  if (text.trimStart()[0] === '[')
+    throw new UsageError("this is a JSON array, but each line must be one object; convert the file with jq -c '.[]'")
   try {
     JSON.parse(text)
   } catch {

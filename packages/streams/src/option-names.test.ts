@@ -1,5 +1,5 @@
 import { string, topic } from '@ottla/client'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import * as streams from './index.ts'
 import { TopologyTestDriver } from './testing/index.ts'
 
@@ -38,4 +38,19 @@ test.each<[string, (options: never, parts: ReturnType<typeof createParts>) => un
   ['leavegroup', (options, { build }) => new streams.KafkaStreams(build(), { applicationId: 'app' }).close(options)],
 ])('rejects the misspelt option %s', async (name, call) => {
   await expect(async () => call({ [name]: 1 } as never, createParts())).rejects.toThrow(`${name} is not an option`)
+})
+
+test('warns once that the name of the safe defaults has no effect in a builder', () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  for (let count = 0; count < 2; count++) new streams.StreamsBuilder({ defaults: 'safe-v1' as never })
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('Give that name to KafkaStreams'), expect.anything()]])
+})
+
+test('warns of an unknown option, but not of a topic that is spread into the options', () => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+  onTestFinished(() => warn.mockRestore())
+  streams.keyValueStore('s', { ...orders })
+  streams.keyValueStore('s', { ...orders, withCachingEnabled: true } as never)
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('withCachingEnabled is not an option'), expect.anything()]])
 })

@@ -1,6 +1,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { ConsumedRecord } from '@ottla/client'
 import { createBuiltInDecoder, matchPrimitive, type PrimitiveType, someJson } from '@ottla/record-io'
+import { describeRounding } from '@ottla/record-io/internal/filter-input'
 import { matchJson, someSpelling } from '@ottla/record-io/internal/json-spelling'
 import type { ClusterAccess } from '../connection/cluster-access.ts'
 import { counted } from '../output/amounts.ts'
@@ -83,6 +84,8 @@ export async function withSelection<T>(options: SelectionOptions, work: (select:
 
 async function compiled(expression: string) {
   const { FILTER_LIMITS, ScriptFilter } = await import('@ottla/record-io/filter')
+  const rounding = describeRounding(expression)
+  if (rounding !== undefined) printNotice(`--filter ${rounding}`)
   return ScriptFilter.compile(expression, FILTER_LIMITS, '--filter')
 }
 

@@ -18,6 +18,9 @@ export interface RunOptions extends WriteOptions, LineOptions, NamedSchemas {
   readonly value?: readonly string[]
 }
 
+/** The first line of an array of objects, which is either on one line or indented. */
+const ARRAY_START = /^\s*\[\s*(\{\s*("|$)|$)/
+
 /** Runs `ottla produce`, which sends each input line as a record as soon as it arrives. */
 export async function runProduce(topic: string, given: RunOptions): Promise<void> {
   const options = await withEncoders(topic, given)
@@ -31,6 +34,11 @@ export async function runProduce(topic: string, given: RunOptions): Promise<void
 async function linesOf(options: RunOptions): Promise<EntrySource> {
   let isUtf8SoFar = true
   const recordOf = (line: Buffer, number: number) => {
+    if (number === 1 && options.format === 'lines' && ARRAY_START.test(line.toString('latin1', 0, 100))) {
+      printNotice(
+        "the input begins with a JSON array, but each line becomes one record. For a record for each element, convert it with jq -c '.[]'",
+      )
+    }
     const record = recordOfLine(line, options)
     // Plain lines may hold any bytes, but JSON that is not UTF-8 is usually a mistake.
     if (options.format !== 'lines' && isUtf8SoFar && !isUtf8(line)) {

@@ -465,7 +465,19 @@ it('warns once that it ignores the field timestamp', () =>
     expect(warn).not.toHaveBeenCalled()
     await producer.send('orders', misnamed)
     await producer.send('orders', [misnamed])
-    expect(warn.mock.calls).toEqual([[{ topic: 'orders' }, expect.stringContaining('name the field timestampMs')]])
+    const problem = 'timestamp is not an option of a record; did you mean timestampMs?'
+    expect(warn.mock.calls).toEqual([[{ problem }, 'ignoring an unknown option']])
+  }))
+
+it('warns of the field timestamp in the first call of produce, which waits for metadata', () =>
+  play({}, async ({ client }) => {
+    const warn = vi.spyOn(client.cluster.logger!, 'warn')
+    const misnamed = { value: 'a', timestamp: 1000 }
+    await Promise.allSettled([
+      client.produce('orders', [{ value: 'a', partition: 99 }]),
+      client.produce('orders', [misnamed]),
+    ])
+    expect(warn.mock.calls).toEqual([[{ problem: expect.stringContaining('timestampMs') }, expect.anything()]])
   }))
 
 it.each(Array.from({ length: 12 }, (_, seed) => seed))(

@@ -19,6 +19,8 @@ export function warnOfMisspeltFields(
     if (record?.value === undefined) continue
     for (const name in record) {
       if (name === 'value' || name === 'key' || checked.has(name) || checked.size >= CHECKED_NAMES_MAX) continue
+      // A record may have both, but a later one may rely on the name that other clients use.
+      if (name === 'timestamp' && record.timestampMs !== undefined) continue
       checked.add(name)
       const { key, value, headers, timestampMs, partition } = record
       const problem = jobOptionNames.includes(name)

@@ -39,7 +39,8 @@ export class SimpleProducers {
       let partitions = this.#cluster.metadata.topic(topic)?.partitions ?? []
       const earlier = this.#lastTurns.get(topic)
       if (earlier !== undefined || partitions.length === 0 || named >= partitions.length) {
-        records = records.map((record) => copyRecord(record))
+        // Unknown fields stay, so that the producer warns of them.
+        records = records.map((record) => ({ ...record, ...copyRecord(record) }))
         const turn = Promise.allSettled([this.#lookUp(topic, named), earlier]).then(([lookup]) => lookup)
         this.#lastTurns.set(topic, turn)
         const lookup = await turn

@@ -11,6 +11,7 @@ import {
   UsageError,
 } from '@ottla/record-io'
 import { GuardedFilter } from '@ottla/record-io/guarded-filter'
+import { describeRounding } from '@ottla/record-io/internal/filter-input'
 import { matchJson, someSpelling } from '@ottla/record-io/internal/json-spelling'
 import { type RegistryClient, RegistryClientError } from '@ottla/serdes'
 import { InvalidSchemaError, JsonRecords, type JsonStyle, MessageTypeError } from '@ottla/serdes/schemas'
@@ -156,7 +157,8 @@ export class Selection {
   get notes(): string[] {
     const { failedCount, firstFailure } = this.#filter?.failures ?? {}
     const thrown = firstFailure && `The filter threw for ${failedCount} of the messages, first ${firstFailure}`
-    return [this.#schemaProblem, thrown].filter((note) => note !== undefined)
+    const rounding = describeRounding(this.#query.filter ?? '')
+    return [this.#schemaProblem, thrown, rounding && `The filter ${rounding}`].filter((note) => note !== undefined)
   }
 
   async select(records: readonly ConsumedRecord[], signal?: AbortSignal): Promise<MaskedRecord[]> {

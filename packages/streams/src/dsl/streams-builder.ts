@@ -3,7 +3,7 @@ import { StreamsError } from '../errors.ts'
 import { Graph, type Optimization } from '../graph/graph.ts'
 import { GraphNode } from '../graph/graph-node.ts'
 import { TableSource } from '../operators/table-source.ts'
-import { rejectMisspelt } from '../option-names.ts'
+import { rejectMisspelt, warnOfOption } from '../option-names.ts'
 import type { Processor } from '../processor.ts'
 import { sourceSerde } from '../source-serde.ts'
 import type { StateStore } from '../state/state-store.ts'
@@ -16,7 +16,7 @@ import { historyOf, storeNameOf, tableStore } from './stores.ts'
 
 /** Options of a `StreamsBuilder`. */
 export interface BuilderOptions {
-  /** The serdes for topics and stores that do not specify their own. */
+  /** The serdes for topics and stores that do not specify their own. The safe defaults are an option of `KafkaStreams`. */
   readonly defaults?: DefaultSerdes
   /**
    * Kafka's `topology.optimization` setting. Changing it changes the names of nodes and internal topics. Default:
@@ -67,7 +67,11 @@ export class StreamsBuilder {
       'stores',
       'ensureExplicitInternalResourceNaming',
     ])
-    rejectMisspelt('defaults', options.defaults ?? {}, ['key', 'value'])
+    if (typeof options.defaults === 'string')
+      warnOfOption(
+        `StreamsBuilder ignores defaults: '${options.defaults}', because its defaults are serdes: { key, value }. Give that name to KafkaStreams instead`,
+      )
+    else rejectMisspelt('defaults', options.defaults ?? {}, ['key', 'value'])
     rejectMisspelt('stores', options.stores ?? {}, ['isInMemory', 'format'])
     this.#graph = new Graph(toOptimizations(options.optimization))
     this.#options = options

@@ -192,6 +192,18 @@ describe('ottla produce', () => {
     expect(await read('mixed', '%k:%V ')).toBe('a:-1 b:1 c:0 c:2 :8 ')
   })
 
+  it('says that it writes the lines of a JSON array, and not its elements', async () => {
+    const produce = (text: string) => kafka.ottla('produce', 'arrays', '-f', kafka.file('array.json', text))
+    expect((await produce('[\n  {"id": 1}\n]\n')).err).toContain('begins with a JSON array')
+    expect((await produce('[INFO] started\n')).err).not.toContain('JSON array')
+  })
+
+  it('warns that a filter rounds a large integer', async () => {
+    await kafka.ottla('produce', 'large-ids', '--value', '{"id":9007199254740992}')
+    const { err } = await kafka.ottla('consume', 'large-ids', '-e', '--filter', 'value.id == 9007199254740993')
+    expect(err).toContain('9007199254740993 can match its neighbours')
+  })
+
   it('repeats its input in order, also when rate-limited', async () => {
     await kafka.ottla(
       'produce',

@@ -83,7 +83,6 @@ export class Accumulator {
   readonly #lingering = new Set<QueuedBatch>()
   /** The unsettled batches in creation order, which is also the order of their deadlines. */
   readonly #unsettled = new BatchList()
-  #hasWarnedOfTimestamp = false
   #expiry: Timer | undefined
   #flushCount = 0
   /** Callbacks to run when the next send or batch settles. */
@@ -320,25 +319,11 @@ export class Accumulator {
       isAtomic = false,
     }: QueueOptions,
   ): void {
-    this.#warnOfTimestampField(topic.name, records[0])
     const queued = new QueuedSend(topic, records, { send, compression, backlogBatchBytes, isAtomic }, this.#options)
     const queues = this.#queuesOf(topic.name)
     if (queues.blocked.length === 0 && this.#advance(queues, queued)) return
     queued.detach()
     this.#block(queues, queued, signal)
-  }
-
-  /** Other clients name the field `timestamp`. Only the first record of a call is checked, to keep records cheap. */
-  #warnOfTimestampField(
-    topic: string,
-    record: (RecordToSend<unknown, unknown> & { timestamp?: unknown }) | undefined,
-  ): void {
-    if (this.#hasWarnedOfTimestamp || record?.timestamp === undefined || record.timestampMs !== undefined) return
-    this.#hasWarnedOfTimestamp = true
-    this.#options.cluster.logger?.warn(
-      { topic },
-      "ignoring a record's field timestamp and using the current time; name the field timestampMs",
-    )
   }
 
   #queuesOf(name: string): TopicQueues {
