@@ -9,7 +9,7 @@ import { gapsPage } from './gaps-page.ts'
 import { imagesPage } from './images-page.ts'
 import { remoteStoragePage } from './remote-storage-page.ts'
 import { sqlSettingsPage } from './sql-settings-page.ts'
-import { streamsSettingsPage } from './streams-settings-page.ts'
+import { streamsOptionTypes, streamsSettingsPage } from './streams-settings-page.ts'
 import { toolsPage } from './tools-page.ts'
 import { valueTypesPage } from './value-types-page.ts'
 
@@ -28,6 +28,7 @@ export function main(root: string, args: readonly string[]): number {
     { path: 'docs/reference/safe-defaults.md', content: defaultsPage() },
     { path: 'docs/reference/sql-settings.md', content: sqlSettingsPage() },
     { path: 'docs/reference/streams-settings.md', content: streamsSettingsPage() },
+    { path: 'packages/streams/src/generated/options.ts', content: streamsOptionTypes() },
     { path: 'docs/reference/value-types.md', content: valueTypesPage() },
   ]
   return Math.max(...pages.map((page) => update(root, page, args)))

@@ -1,13 +1,13 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { clientDefaults, clientSettings, withoutEffect } from '../src/config/client-settings.ts'
+import { formatOptionTypes, formatValue } from '../src/config/option-types.ts'
 import { camelCase } from '../src/config/parse-settings.ts'
 import { producerDefaults, producerSettings } from '../src/config/producer-settings.ts'
 import { securitySettings } from '../src/config/security-settings.ts'
 import type { ClientSettingTable } from '../src/config/setting.ts'
 import { consumerDefaults, consumerSettings } from '../src/consumer/consumer-settings.ts'
-import { shareConsumerSettings } from '../src/share/share-settings.ts'
-import { formatOptionTypes, formatValue } from './option-types.ts'
+import { shareConsumerDefaults, shareConsumerSettings } from '../src/share/share-settings.ts'
 
 /** Writes the reference page and the option types, or with `--check` reports whether they are current. Returns the exit code. */
 export function main(root: string, args: readonly string[]): number {
@@ -26,7 +26,7 @@ export function main(root: string, args: readonly string[]): number {
 }
 
 function optionTypes(): string {
-  return formatOptionTypes([
+  return formatOptionTypes('@ottla/client', '../config/parse-settings.ts', [
     {
       name: 'ClientSettingOptions',
       sources: { 'config/client-settings.ts': 'clientSettings', 'config/security-settings.ts': 'securitySettings' },
@@ -44,6 +44,12 @@ function optionTypes(): string {
       sources: { 'consumer/consumer-settings.ts': 'consumerSettings' },
       settings: consumerSettings,
       defaults: consumerDefaults,
+    },
+    {
+      name: 'ShareSettingOptions',
+      sources: { 'share/share-settings.ts': 'shareConsumerSettings' },
+      settings: shareConsumerSettings,
+      defaults: shareConsumerDefaults,
     },
   ])
 }

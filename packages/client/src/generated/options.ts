@@ -4,6 +4,7 @@ import type { clientSettings } from '../config/client-settings.ts'
 import type { securitySettings } from '../config/security-settings.ts'
 import type { producerSettings } from '../config/producer-settings.ts'
 import type { consumerSettings } from '../consumer/consumer-settings.ts'
+import type { shareConsumerSettings } from '../share/share-settings.ts'
 
 type PlainClientSettingOptions = OptionsOf<typeof clientSettings & typeof securitySettings>
 
@@ -398,4 +399,61 @@ export type ConsumerSettingOptions = {
   readonly metadataMaxAgeMs?: PlainConsumerSettingOptions['metadataMaxAgeMs']
   /** Kafka's name for `metadataMaxAgeMs`. Look for new topics and partitions, and for a nearer replica, at least this often. */
   readonly 'metadata.max.age.ms'?: PlainConsumerSettingOptions['metadata.max.age.ms']
+}
+
+type PlainShareSettingOptions = OptionsOf<typeof shareConsumerSettings>
+
+export type ShareSettingOptions = {
+  /** The share group to join. Required. */
+  readonly groupId?: PlainShareSettingOptions['groupId']
+  /** Kafka's name for `groupId`. The share group to join. Required. */
+  readonly 'group.id'?: PlainShareSettingOptions['group.id']
+  /** Accept a record when the application requests the next one (implicit), or only when it calls `accept` (explicit). Default: `implicit`. */
+  readonly shareAcknowledgementMode?: PlainShareSettingOptions['shareAcknowledgementMode']
+  /** Kafka's name for `shareAcknowledgementMode`. Accept a record when the application requests the next one (implicit), or only when it calls `accept` (explicit). */
+  readonly 'share.acknowledgement.mode'?: PlainShareSettingOptions['share.acknowledgement.mode']
+  /** Acquire whole record batches, which may exceed `max.poll.records`, or respect that limit (Kafka 4.2 and later). Default: `batch_optimized`. */
+  readonly shareAcquireMode?: PlainShareSettingOptions['shareAcquireMode']
+  /** Kafka's name for `shareAcquireMode`. Acquire whole record batches, which may exceed `max.poll.records`, or respect that limit (Kafka 4.2 and later). */
+  readonly 'share.acquire.mode'?: PlainShareSettingOptions['share.acquire.mode']
+  /** Renew the locks of unacknowledged records, for up to `max.poll.interval.ms`. Default: `true`. */
+  readonly shareAutoRenew?: PlainShareSettingOptions['shareAutoRenew']
+  /** Kafka's name for `shareAutoRenew`. Renew the locks of unacknowledged records, for up to `max.poll.interval.ms`. */
+  readonly 'share.auto.renew'?: PlainShareSettingOptions['share.auto.renew']
+  /** Let `run` with `eachRecord` acquire more records than it has free slots. That is faster for very short jobs. Default: `true`. With `safe-v2`: `false`. */
+  readonly sharePrefetch?: PlainShareSettingOptions['sharePrefetch']
+  /** Kafka's name for `sharePrefetch`. Let `run` with `eachRecord` acquire more records than it has free slots. That is faster for very short jobs. */
+  readonly 'share.prefetch'?: PlainShareSettingOptions['share.prefetch']
+  /** Acquire this many records from a broker at a time. Default: `500`. */
+  readonly maxPollRecords?: PlainShareSettingOptions['maxPollRecords']
+  /** Kafka's name for `maxPollRecords`. Acquire this many records from a broker at a time. */
+  readonly 'max.poll.records'?: PlainShareSettingOptions['max.poll.records']
+  /** Release all records and leave the group if the application makes no progress for this long. In milliseconds. Default: `300000`. */
+  readonly maxPollIntervalMs?: PlainShareSettingOptions['maxPollIntervalMs']
+  /** Kafka's name for `maxPollIntervalMs`. Release all records and leave the group if the application makes no progress for this long. */
+  readonly 'max.poll.interval.ms'?: PlainShareSettingOptions['max.poll.interval.ms']
+  /** The broker delays a fetch response until it has this many bytes. In bytes. Default: `1`. */
+  readonly fetchMinBytes?: PlainShareSettingOptions['fetchMinBytes']
+  /** Kafka's name for `fetchMinBytes`. The broker delays a fetch response until it has this many bytes. */
+  readonly 'fetch.min.bytes'?: PlainShareSettingOptions['fetch.min.bytes']
+  /** The maximum bytes per fetch response. In bytes. Default: `52428800`. */
+  readonly fetchMaxBytes?: PlainShareSettingOptions['fetchMaxBytes']
+  /** Kafka's name for `fetchMaxBytes`. The maximum bytes per fetch response. */
+  readonly 'fetch.max.bytes'?: PlainShareSettingOptions['fetch.max.bytes']
+  /** How long the broker may wait for `fetch.min.bytes`. In milliseconds. Default: `500`. */
+  readonly fetchMaxWaitMs?: PlainShareSettingOptions['fetchMaxWaitMs']
+  /** Kafka's name for `fetchMaxWaitMs`. How long the broker may wait for `fetch.min.bytes`. */
+  readonly 'fetch.max.wait.ms'?: PlainShareSettingOptions['fetch.max.wait.ms']
+  /** Verify the checksum of each batch. Default: `true`. */
+  readonly checkCrcs?: PlainShareSettingOptions['checkCrcs']
+  /** Kafka's name for `checkCrcs`. Verify the checksum of each batch. */
+  readonly 'check.crcs'?: PlainShareSettingOptions['check.crcs']
+  /** The rack of this member, which is sent to the assignor of the group. */
+  readonly clientRack?: PlainShareSettingOptions['clientRack']
+  /** Kafka's name for `clientRack`. The rack of this member, which is sent to the assignor of the group. */
+  readonly 'client.rack'?: PlainShareSettingOptions['client.rack']
+  /** Let the broker create a subscribed topic that does not exist. Default: `true`. */
+  readonly allowAutoCreateTopics?: PlainShareSettingOptions['allowAutoCreateTopics']
+  /** Kafka's name for `allowAutoCreateTopics`. Let the broker create a subscribed topic that does not exist. */
+  readonly 'allow.auto.create.topics'?: PlainShareSettingOptions['allow.auto.create.topics']
 }

@@ -21,6 +21,7 @@ import { isPromise } from '../consumer/records/record-decoder.ts'
 import { createUndecodableSender } from '../consumer/records/undecodable-sender.ts'
 import { describeFailure } from '../describe-failure.ts'
 import { ClientError } from '../errors.ts'
+import type { ShareSettingOptions } from '../generated/options.ts'
 import { chooseWorst, createHealth, type Health } from '../health.ts'
 import type { TracedRecords } from '../tracing/tracing.ts'
 import type { ExclusiveRun } from '../user-code/exclusive-options.ts'
@@ -34,7 +35,7 @@ import { ShareOutcomes } from './share-outcomes.ts'
 import { ShareBatch, type ShareRecord, type Verdict } from './share-record.ts'
 import { type Handed, ShareRun } from './share-run.ts'
 import { parseRunOptions, type ShareRunOptions } from './share-run-options.ts'
-import { type ShareConfig, type ShareSettings, shareConfigOf } from './share-settings.ts'
+import { type ShareConfig, shareConfigOf } from './share-settings.ts'
 import { type Decoding, ShareSubscription, type ShareTopics } from './share-subscription.ts'
 import { createUndecodableRejecter } from './undecodable-jobs.ts'
 
@@ -42,7 +43,7 @@ import { createUndecodableRejecter } from './undecodable-jobs.ts'
  * The options of `client.shareConsumer`: Kafka's share consumer settings, in camelCase or under their dotted names, and
  * the options below.
  */
-export interface ShareConsumerOptions<K = Uint8Array, V = Uint8Array> extends ShareSettings, Decoding<K, V> {
+export interface ShareConsumerOptions<K = Uint8Array, V = Uint8Array> extends ShareSettingOptions, Decoding<K, V> {
   /** The topics to subscribe to: typed topics or names. */
   readonly topics?: ShareTopics | undefined
   /** The backoff of `record.retry` and of handlers that fail. */

@@ -1,6 +1,6 @@
 import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import { isWithoutEffect } from '../config/client-settings.ts'
-import { type ConfigOf, camelCase, type OptionsOf, parseSettings } from '../config/parse-settings.ts'
+import { type ConfigOf, camelCase, parseSettings } from '../config/parse-settings.ts'
 import { choice, flag, optionalText, plainText, whole } from '../config/setting.ts'
 import { consumerDefaults, consumerSettings } from '../consumer/consumer-settings.ts'
 import { ClientError } from '../errors.ts'
@@ -52,7 +52,6 @@ export const shareConsumerDefaults: DefaultsTables = {
   },
 }
 
-export type ShareSettings = OptionsOf<typeof shareConsumerSettings>
 export type ShareConfig = ConfigOf<typeof shareConsumerSettings> & { readonly groupId: string }
 
 /**

@@ -8,24 +8,19 @@ import {
   type ProducerOptions,
 } from '@ottla/client'
 import { type CompletePolicy, completePolicy } from '@ottla/client/internal/user-code'
-import {
-  type ConfigOf,
-  isWithoutEffect,
-  type OptionsOf,
-  parseProducerOptions,
-  parseSettings,
-} from '@ottla/client/parts'
+import { type ConfigOf, isWithoutEffect, parseProducerOptions, parseSettings } from '@ottla/client/parts'
 import type { Disk } from '@ottla/platform'
 import { defaultValues, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { parseEndpoint } from '../assignment/endpoint.ts'
 import { type Duration, toMs } from '../duration.ts'
 import { StreamsError } from '../errors.ts'
+import type { StreamsSettingOptions } from '../generated/options.ts'
 import { NO_COMMITTED_READS } from '../query/state-query.ts'
 import type { HostInfo } from '../runtime/instance-view.ts'
 import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
 import type { Topology } from '../topology/topology.ts'
 import { listenerNames } from './listeners.ts'
-import { settingTable, streamsDefaults } from './setting-table.ts'
+import { settingTable, streamsDefaults } from '../setting-table.ts'
 
 /** The place of an application in a chain of applications. See docs/internals/watermarks.md. */
 export interface Pipeline {
@@ -49,7 +44,7 @@ export type KeyPlacement = (
 /** The options of a Streams application. Kafka's settings are accepted in camelCase or under their own names. */
 export interface StreamsOptions
   extends Partial<Omit<TaskSettings, keyof ConfigOf<typeof settingTable> | 'isTransient'>>,
-    OptionsOf<typeof settingTable> {
+    StreamsSettingOptions {
   /** The id of the application: its group id, and the prefix of its internal topics. */
   readonly applicationId: string
   readonly bootstrapServers?: ClientOptions['bootstrapServers']

@@ -1,7 +1,7 @@
 /** Writes each setting's description into the option types, where an editor shows it. */
 import { type DefaultsTables, defaultsNames } from '@ottla/platform/internal/defaults'
-import { camelCase } from '../src/config/parse-settings.ts'
-import type { ClientSetting, ClientSettingTable } from '../src/config/setting.ts'
+import { camelCase } from './parse-settings.ts'
+import type { ClientSetting, ClientSettingTable } from './setting.ts'
 
 export interface OptionType {
   readonly name: string
@@ -16,13 +16,14 @@ const UNITS = [
   [/\.(bytes|size|memory)$/, 'In bytes.'],
 ] as const
 
-export function formatOptionTypes(types: readonly OptionType[]): string {
+/** Returns the source of a file in `src/generated`. `generator` is the package whose `generate` script writes it. */
+export function formatOptionTypes(generator: string, optionsOfPath: string, types: readonly OptionType[]): string {
   const imports = types.flatMap(({ sources }) =>
     Object.entries(sources).map(([path, constant]) => `import type { ${constant} } from '../${path}'`),
   )
   return [
-    '// generated, do not edit: `pnpm --filter @ottla/client generate` writes it',
-    "import type { OptionsOf } from '../config/parse-settings.ts'",
+    `// generated, do not edit: \`pnpm --filter ${generator} generate\` writes it`,
+    `import type { OptionsOf } from '${optionsOfPath}'`,
     ...imports,
     ...types.map(formatType),
     '',
