@@ -193,14 +193,17 @@ export class Client implements Router {
     this.admin = new Admin(this)
   }
 
+  /** The source of the time and of timers. A simulation can replace it. */
   get clock(): Clock {
     return this.cluster.clock
   }
 
+  /** Receives the log messages. */
   get logger(): Logger | undefined {
     return this.cluster.logger
   }
 
+  /** The source of random numbers. A simulation can replace it. */
   get random(): Random {
     return this.cluster.random
   }
@@ -240,7 +243,12 @@ export class Client implements Router {
    * A readiness check: whether the client is open and a broker responds within `timeoutMs`. It does not retry, and logs
    * the reason for a failure instead of rejecting.
    */
-  async isReady({ timeoutMs = 2_000 }: { readonly timeoutMs?: number } = {}): Promise<boolean> {
+  async isReady({
+    timeoutMs = 2_000,
+  }: {
+    /** How long to wait for a broker, in milliseconds. Default: 2,000. */
+    readonly timeoutMs?: number
+  } = {}): Promise<boolean> {
     if (this.#isClosing) return false
     try {
       const asking = this.anyConnection().then((connection) => this.metadata.refresh(connection, []))
@@ -270,6 +278,7 @@ export class Client implements Router {
     return this.#telemetry?.clientInstanceId
   }
 
+  /** The cached brokers, topics and leaders. */
   get metadata(): ClusterMetadata {
     return this.cluster.metadataHolder
   }
@@ -312,7 +321,12 @@ export class Client implements Router {
   /** Returns a topic's metadata, and fetches it if it is not cached or `fresh` is set. */
   async topic(
     name: string,
-    options: { allowAutoTopicCreation?: boolean; fresh?: boolean } = {},
+    options: {
+      /** Whether the broker may create a topic that does not exist. */
+      allowAutoTopicCreation?: boolean
+      /** Asks a broker, even if the metadata is cached. */
+      fresh?: boolean
+    } = {},
   ): Promise<TopicMetadata> {
     const known = options.fresh ? undefined : this.metadata.topic(name)
     if (known !== undefined) return known
@@ -379,7 +393,10 @@ export class Client implements Router {
    * ```
    */
   consumer<const Selection extends TopicSelection = TopicSelection, K = Uint8Array, V = Uint8Array>(
-    options: ConsumerOptions<K, V> & { readonly topics?: Selection | undefined } = {},
+    options: ConsumerOptions<K, V> & {
+      /** The topics to subscribe to. */
+      readonly topics?: Selection | undefined
+    } = {},
   ): Consumer<RecordOf<Selection, K, V>> {
     const settings = applyDefaults(consumerDefaults, this.#defaults, options)
     const consumer = new Consumer<RecordOf<Selection, K, V>>(this.cluster, settings, {
@@ -408,7 +425,10 @@ export class Client implements Router {
    * See {@link ShareConsumer} for an example.
    */
   shareConsumer<const Selection extends ShareTopics = ShareTopics, K = Uint8Array, V = Uint8Array>(
-    options: ShareConsumerOptions<K, V> & { readonly topics?: Selection | undefined },
+    options: ShareConsumerOptions<K, V> & {
+      /** The topics to subscribe to. */
+      readonly topics?: Selection | undefined
+    },
   ): ShareConsumer<ShareRecordOf<RecordOf<Selection, K, V>>> {
     const onClosed = () => void this.#consumers.delete(consumer)
     const consumer: ShareConsumer<ShareRecordOf<RecordOf<Selection, K, V>>> = new ShareConsumer(
@@ -427,7 +447,13 @@ export class Client implements Router {
    *
    * `timeoutMs` limits the whole call. When it expires, pending sends are rejected and the connections are closed.
    */
-  async close(options?: { readonly timeoutMs?: number | undefined }): Promise<void> {
+  async close(options?: {
+    /**
+     * The limit for the whole call, in milliseconds. Without it, running handlers get 30 seconds, and sends their
+     * `delivery.timeout.ms`.
+     */
+    readonly timeoutMs?: number | undefined
+  }): Promise<void> {
     warnOfCloseOptions(this.cluster.logger, options)
     const timeoutMs = options?.timeoutMs
     if (timeoutMs === undefined) return await this.#closeInOrder({})

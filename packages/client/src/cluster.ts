@@ -39,11 +39,13 @@ export interface ClusterOptions {
 
 /** The options of a call that waits: an optional signal that aborts the wait. */
 export interface WaitOptions {
+  /** Ends the wait when it aborts. */
   readonly signal?: AbortSignal | undefined
 }
 
 /** The time limit and error filter of a call that retries. */
 export interface PersistOptions extends WaitOptions {
+  /** How long to keep retrying, in milliseconds. */
   readonly timeoutMs: number
   /** Decides which errors to retry. Defaults to `isRetriableError`. */
   readonly isRetriable?: (error: unknown) => boolean
@@ -57,17 +59,25 @@ const REFRESH_GRACE_MS = 1_000
  * admins can share one instance.
  */
 export class Cluster {
+  /** The source of the time and of timers. A simulation can replace it. */
   readonly clock: Clock
+  /** The source of random numbers. A simulation can replace it. */
   readonly random: Random
+  /** Receives the log messages. */
   readonly logger: Logger | undefined
   /** Holds the latest snapshot of the cluster metadata. The `metadata` getter returns that snapshot. */
   readonly metadataHolder: ClusterMetadata
+  /** @internal */
   readonly metrics: ClientMetrics
+  /** @internal */
   readonly tracing: Tracing | undefined
+  /** The compression codecs that the application has supplied. */
   readonly codecs: OwnCodecs | undefined
   /** `retry.backoff.ms` and `retry.backoff.max.ms`. */
   readonly backoff: BackoffOptions
+  /** How long to wait for a response, in milliseconds. */
   readonly requestTimeoutMs: number
+  /** @internal */
   readonly setupWarnings = new SetupWarnings(this)
   readonly #options: ClusterOptions
   readonly #pool: ConnectionPool
@@ -112,6 +122,7 @@ export class Cluster {
     return this.metadataHolder.snapshot
   }
 
+  /** Whether the client has been closed. */
   get isClosed(): boolean {
     return this.#isClosed
   }
@@ -161,7 +172,12 @@ export class Cluster {
    */
   async topic(
     name: string,
-    options: PersistOptions & { readonly allowAutoTopicCreation?: boolean; readonly mustBeFresh?: boolean },
+    options: PersistOptions & {
+      /** Whether the broker may create a topic that does not exist. */
+      readonly allowAutoTopicCreation?: boolean
+      /** Asks a broker, even if the metadata is cached. */
+      readonly mustBeFresh?: boolean
+    },
   ): Promise<TopicMetadata> {
     const known = options.mustBeFresh && this.isOutdated(name) ? undefined : this.metadata.topic(name)
     if (known !== undefined && known.partitions.length > 0) return known
@@ -213,7 +229,10 @@ export class Cluster {
   async coordinator(
     kind: CoordinatorKind,
     key: string,
-    options: WaitOptions & { readonly purpose?: ConnectionPurpose } = {},
+    options: WaitOptions & {
+      /** Which of the connections to that broker to use. */
+      readonly purpose?: ConnectionPurpose
+    } = {},
   ): Promise<{ readonly nodeId: number; readonly connection: Connection }> {
     const { purpose = 'coordinator', signal } = options
     const name = `${kind} ${key}`

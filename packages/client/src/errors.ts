@@ -47,7 +47,9 @@ const recoveryOfKind: Readonly<Record<ClientErrorKind, Recovery>> = {
 
 /** An error that the client itself raises. `cause` holds the underlying broker or library error, if any. */
 export class ClientError extends Error {
+  /** The kind of failure, for code that must tell errors apart. */
   readonly kind: ClientErrorKind
+  /** Whether to retry, to abort the transaction, or to create a new producer or consumer. */
   readonly recovery: Recovery
 
   constructor(kind: ClientErrorKind, message: string, options: { cause?: unknown; recovery?: Recovery } = {}) {

@@ -39,7 +39,14 @@ export interface Health {
   /** Whether a liveness probe should fail. A restart does not help with an outage or with bad records. */
   readonly needsRestart: boolean
   /** The dead letters that the consumer has written, if any, with the time and the error of the last one. */
-  readonly deadLetters?: { readonly count: number; readonly lastMs: number; readonly lastError: string }
+  readonly deadLetters?: {
+    /** The number of dead letters written so far. */
+    readonly count: number
+    /** When the last one was written, in milliseconds since 1970. */
+    readonly lastMs: number
+    /** The error of the last one. */
+    readonly lastError: string
+  }
 }
 
 export const WORKING: Health = Object.freeze({

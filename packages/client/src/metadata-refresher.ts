@@ -4,7 +4,9 @@ import type { Connection } from './connection/connection.ts'
 import type { ClusterMetadata } from './metadata.ts'
 
 export interface RefreshOptions {
+  /** The topics whose metadata to fetch. */
   readonly topics: Iterable<string> | 'all'
+  /** Whether the broker may create a topic that does not exist. */
   readonly allowAutoTopicCreation?: boolean
 }
 

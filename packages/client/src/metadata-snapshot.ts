@@ -3,17 +3,23 @@ import type { MetadataResponse } from '@ottla/protocol/messages'
 
 /** A broker's id, address and rack. */
 export interface Broker {
+  /** The id of the broker. */
   readonly id: number
+  /** The host name or IP address of the broker. */
   readonly host: string
+  /** The port of the broker. */
   readonly port: number
+  /** The `broker.rack` of the broker, or null if it has none. */
   readonly rack: string | null
 }
 
 /** A topic and its partitions. */
 export interface TopicMetadata {
+  /** The name of the topic. */
   readonly name: string
   /** The topic id; `undefined` if the broker is too old to have ids. A recreated topic has a new id. */
   readonly id: Uuid | undefined
+  /** Whether the topic is one of the brokers' own, such as `__consumer_offsets`. */
   readonly isInternal: boolean
   /** The partitions, indexed by partition number. */
   readonly partitions: readonly PartitionMetadata[]
@@ -21,12 +27,15 @@ export interface TopicMetadata {
 
 /** The leader and replicas of one partition. */
 export interface PartitionMetadata {
+  /** The number of the partition, counted from 0. */
   readonly partition: number
   /** The leader's broker id, or -1 if the partition has no leader. */
   readonly leader: number
   /** The leader epoch, or -1 if the broker is too old to report it. */
   readonly leaderEpoch: number
+  /** The ids of the brokers that have a replica. The first one is the preferred leader. */
   readonly replicas: readonly number[]
+  /** The ids of the brokers whose replicas are in sync. */
   readonly isr: readonly number[]
   /** The replicas whose broker is down or whose disk has failed. */
   readonly offlineReplicas: readonly number[]
@@ -34,17 +43,25 @@ export interface PartitionMetadata {
 
 /** A new leader reported in a Produce or Fetch response (KIP-951). */
 export interface LeaderHint {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The id of the partition's new leader. */
   readonly leaderId: number
+  /** A counter that grows with each new leader of the partition. */
   readonly leaderEpoch: number
 }
 
 /** The address of a broker that a leader hint refers to. */
 export interface NodeEndpoint {
+  /** The id of the broker. */
   readonly nodeId: number
+  /** The host name or IP address of the broker. */
   readonly host: string
+  /** The port of the broker. */
   readonly port: number
+  /** The `broker.rack` of the broker, or null if it has none. */
   readonly rack: string | null
 }
 
@@ -71,10 +88,15 @@ export class MetadataSnapshot {
     return new MetadataSnapshot({ version: 0, clusterId: null, controllerId: -1, ...none })
   }
 
+  /** A counter that grows with each update of the metadata. */
   readonly version: number
+  /** The id of the cluster. */
   readonly clusterId: string | null
+  /** The id of the broker to which requests for the controller are sent, or -1 if there is none. */
   readonly controllerId: number
+  /** The brokers of the cluster, by their ids. */
   readonly brokers: ReadonlyMap<number, Broker>
+  /** The known topics, by their names. */
   readonly topics: ReadonlyMap<string, TopicMetadata>
   /** The error of each requested topic that is missing from `topics` or has no leaders yet. */
   readonly errors: ReadonlyMap<string, KafkaError>
@@ -111,7 +133,13 @@ export class MetadataSnapshot {
    * Returns a snapshot with a Metadata response applied. `isWhole` marks a response for all topics, so missing ones are
    * dropped.
    */
-  with(response: MetadataResponse, options: { readonly isWhole?: boolean } = {}): MetadataSnapshot {
+  with(
+    response: MetadataResponse,
+    options: {
+      /** Whether the response lists all topics, so that the others no longer exist. */
+      readonly isWhole?: boolean
+    } = {},
+  ): MetadataSnapshot {
     const topics = new Map(options.isWhole ? [] : this.topics)
     const errors = new Map(options.isWhole ? [] : this.errors)
     for (const answer of response.topics) {

@@ -29,18 +29,22 @@ export class ClusterMetadata {
     this.#clock = clock
   }
 
+  /** The current metadata, which later updates do not change. */
   get snapshot(): MetadataSnapshot {
     return this.#snapshot
   }
 
+  /** The brokers of the cluster, by their ids. */
   get brokers(): ReadonlyMap<number, Broker> {
     return this.#snapshot.brokers
   }
 
+  /** The id of the cluster. */
   get clusterId(): string | null {
     return this.#snapshot.clusterId
   }
 
+  /** The id of the broker to which requests for the controller are sent, or -1 if there is none. */
   get controllerId(): number {
     return this.#snapshot.controllerId
   }
@@ -84,7 +88,12 @@ export class ClusterMetadata {
   async ask(
     connection: Connection,
     topics: readonly string[] | null,
-    options: { allowAutoTopicCreation?: boolean; areIds?: boolean } = {},
+    options: {
+      /** Whether the broker may create a topic that does not exist. */
+      allowAutoTopicCreation?: boolean
+      /** Whether `topics` has topic ids instead of names. */
+      areIds?: boolean
+    } = {},
   ): Promise<MetadataResponse> {
     const response = await connection.send(metadataApi, {
       topics:
@@ -134,7 +143,10 @@ export class ClusterMetadata {
   async refresh(
     connection: Connection,
     topics: readonly string[] | null,
-    options: { allowAutoTopicCreation?: boolean } = {},
+    options: {
+      /** Whether the broker may create a topic that does not exist. */
+      allowAutoTopicCreation?: boolean
+    } = {},
   ): Promise<TopicMetadata[]> {
     const response = await this.ask(connection, topics, options)
     const found: TopicMetadata[] = []

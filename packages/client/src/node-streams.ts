@@ -27,7 +27,12 @@ import type { Topic } from './serde/topic.ts'
  */
 export function createReadStream<R extends ConsumedRecord<unknown, unknown>>(
   consumer: Consumer<R>,
-  { highWaterMark = 0 }: { readonly highWaterMark?: number } = {},
+  {
+    highWaterMark = 0,
+  }: {
+    /** How many records the stream may buffer. Default: 0. */
+    readonly highWaterMark?: number
+  } = {},
 ): Readable {
   if (consumer.commitsAutomatically) {
     const reason = 'auto-commit would commit records that are still buffered in the stream'
@@ -81,7 +86,12 @@ function watchArrivals(stream: Readable): CountArrived {
 export function createWriteStream<K, V>(
   producer: Producer,
   topic: Topic<K, V> | string,
-  { highWaterMark = 1_000 }: { readonly highWaterMark?: number } = {},
+  {
+    highWaterMark = 1_000,
+  }: {
+    /** How many records may be unacknowledged before the stream applies back-pressure. Default: 1,000. */
+    readonly highWaterMark?: number
+  } = {},
 ): Writable {
   return new RecordWriter(producer, topic as Topic<unknown, unknown>, highWaterMark)
 }

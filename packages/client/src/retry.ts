@@ -7,6 +7,7 @@ export { isRetriableError } from './errors.ts'
 
 /** The backoff and time limit of `retrying`. */
 export interface RetryOptions extends BackoffOptions {
+  /** The source of the time and of timers. A simulation can replace it. */
   readonly clock: Clock
   /** The time limit from the first attempt. The last error is thrown if the next attempt would start after it. */
   readonly timeoutMs: number

@@ -6,9 +6,13 @@ import type { ClusterMetadata, TopicMetadata } from './metadata.ts'
 
 /** Routes requests to brokers for readers and the admin. `Client` implements it. */
 export interface Router {
+  /** The source of the time and of timers. A simulation can replace it. */
   readonly clock: Clock
+  /** The source of random numbers. A simulation can replace it. */
   readonly random: Random
+  /** Receives the log messages. */
   readonly logger?: Logger | undefined
+  /** The cached brokers, topics and leaders. */
   readonly metadata: ClusterMetadata
   /** Returns a connection to any broker. */
   anyConnection(): Promise<Connection>
@@ -23,7 +27,15 @@ export interface Router {
     options?: SendOptions,
   ): Promise<Response>
   /** Returns a topic's metadata, and fetches it if it is not cached or `fresh` is set. */
-  topic(name: string, options?: { allowAutoTopicCreation?: boolean; fresh?: boolean }): Promise<TopicMetadata>
+  topic(
+    name: string,
+    options?: {
+      /** Whether the broker may create a topic that does not exist. */
+      allowAutoTopicCreation?: boolean
+      /** Asks a broker, even if the metadata is cached. */
+      fresh?: boolean
+    },
+  ): Promise<TopicMetadata>
   /** Runs `attempt` and retries it after retriable errors. */
   retrying<T>(attempt: () => Promise<T>): Promise<T>
 }

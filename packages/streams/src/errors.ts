@@ -16,7 +16,9 @@ export type StreamsErrorKind =
 
 /** The error class of this package. `kind` is its category, and `cause` the underlying error, if any. */
 export class StreamsError extends Error {
+  /** The name of the error's class. */
   override readonly name = 'StreamsError'
+  /** The kind of failure, for code that must tell errors apart. */
   readonly kind: StreamsErrorKind
 
   constructor(kind: StreamsErrorKind, message: string, options?: ErrorOptions) {

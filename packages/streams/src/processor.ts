@@ -56,14 +56,19 @@ export type FixedKeyRecord<K, V> = Omit<
   StreamRecord<K, V>,
   'withKey' | 'withValue' | 'withTimestamp' | 'withHeaders'
 > & {
+  /** Returns a copy with another value. */
   withValue<V2>(value: V2): FixedKeyRecord<K, V2>
+  /** Returns a copy with another timestamp, in milliseconds since 1970. */
   withTimestamp(timestamp: number): FixedKeyRecord<K, V>
+  /** Returns a copy with other headers. */
   withHeaders(headers: StreamRecord<K, V>['headers']): FixedKeyRecord<K, V>
 }
 
 /** The schedule of a punctuation: every `every` milliseconds of stream time or wall-clock time. */
 export interface Schedule {
+  /** The interval, in milliseconds. */
   readonly every: number
+  /** `streamTime` advances only with the timestamps of records. `wallClock` also advances while no records arrive. */
   readonly by: 'streamTime' | 'wallClock'
   /** The time of the first punctuation. Later ones are aligned to it. */
   readonly startAt?: number
@@ -79,6 +84,7 @@ export interface Cancellable {
  * The part of a processor's context that does not depend on its output types: metadata, time, stores and scheduling.
  */
 export interface ProcessingContext {
+  /** The id of the application. */
   readonly applicationId: string
   /** The id of the task: subtopology and partition, such as `0_3`. */
   readonly taskId: string
@@ -88,6 +94,7 @@ export interface ProcessingContext {
   readonly currentTimestampMs: number
   /** The stream time: the largest timestamp that the task has seen, or -1 before the first record. */
   readonly currentStreamTimeMs: number
+  /** The wall-clock time, in milliseconds since 1970. A test controls it, unlike `Date.now()`. */
   readonly currentSystemTimeMs: number
   /** Returns a state store that this processor is connected to. */
   getStateStore<S extends StateStore = StateStore>(name: string): S
@@ -117,6 +124,7 @@ export interface FixedKeyProcessorContext<K, V> extends ProcessingContext {
 
 /** The name of a custom processor and the stores that it uses. */
 export interface ProcessorOptions {
+  /** The name of the step in the topology and in metrics. Default: a generated name with a number. */
   readonly name?: string | undefined
   /** The stores to connect: names of stores already added, or builders of new ones. */
   readonly stores?: readonly (string | StoreBuilder)[]

@@ -3,8 +3,11 @@ import type { RecordHeader } from '@ottla/protocol/record'
 /** A record that a processor receives and forwards. It is immutable: the `with...` methods return a copy. */
 export class StreamRecord<K, V> {
   // The fields are only declared, because initializing them first would double the cost of the constructor.
+  /** The key of the record. */
   declare readonly key: K
+  /** The value of the record. */
   declare readonly value: V
+  /** The timestamp of the record, in milliseconds since 1970. */
   declare readonly timestamp: number
   /** The record's headers. The array is shared with other processors, so copy it before changing it. */
   declare readonly headers: RecordHeader[]
@@ -41,8 +44,11 @@ export class StreamRecord<K, V> {
 
 /** The topic, partition and offset of an input record. */
 export interface RecordMetadata {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The position of the record in its partition. */
   readonly offset: number
 }
 

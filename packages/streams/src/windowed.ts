@@ -3,13 +3,17 @@
  * windows.
  */
 export interface Window {
+  /** The start of the window, in milliseconds since 1970. */
   readonly startMs: number
+  /** The end of the window, in milliseconds since 1970. */
   readonly endMs: number
 }
 
 /** A key together with its window, as in the result of a windowed aggregate. */
 export class Windowed<K> {
+  /** The key of the records in the window. */
   readonly key: K
+  /** The window's start and end. */
   readonly window: Window
 
   constructor(key: K, startMs: number, endMs: number) {

@@ -5,6 +5,7 @@ import type { Window } from './windowed.ts'
 export interface FixedWindows {
   /** The grace period: how long after a window's end late records are still accepted. */
   readonly graceMs: number
+  /** The length of each window, in milliseconds. */
   readonly sizeMs: number
   /** Returns all windows that contain a timestamp, earliest first. */
   windowsFor(timestamp: number): Iterable<Window>
@@ -24,8 +25,11 @@ export interface FixedWindows {
  * ```
  */
 export class TimeWindows implements FixedWindows {
+  /** The length of each window, in milliseconds. */
   readonly sizeMs: number
+  /** The time between the starts of two windows, in milliseconds. For tumbling windows, it equals `sizeMs`. */
   readonly advanceMs: number
+  /** How long after its end a window still accepts records, in milliseconds. */
   readonly graceMs: number
 
   /**
@@ -71,8 +75,11 @@ export class TimeWindows implements FixedWindows {
 
 /** A single window that starts at a given time and never ends. */
 export class UnlimitedWindows implements FixedWindows {
+  /** The start of the only window, in milliseconds since 1970. */
   readonly startMs: number
+  /** The largest safe integer, because the window never ends. */
   readonly sizeMs: number = Number.MAX_SAFE_INTEGER
+  /** 0, because the window never closes. */
   readonly graceMs = 0
 
   /** Creates a window that starts at the epoch. */
@@ -109,7 +116,9 @@ export class UnlimitedWindows implements FixedWindows {
  * ```
  */
 export class SlidingWindows {
+  /** The largest difference between the timestamps of two records in a window, in milliseconds. */
   readonly differenceMs: number
+  /** How long after its end a window still accepts records, in milliseconds. */
   readonly graceMs: number
 
   /** Creates sliding windows that accept late records for the grace period. */
@@ -141,7 +150,9 @@ export class SlidingWindows {
  * ```
  */
 export class SessionWindows {
+  /** The pause that ends a session, in milliseconds. */
   readonly gapMs: number
+  /** How long after its end a window still accepts records, in milliseconds. */
   readonly graceMs: number
 
   /** Creates session windows that accept late records for the grace period. */
@@ -180,7 +191,9 @@ function positive(duration: Duration, what: string): number {
 export class JoinWindows {
   /** How much earlier than the left record the right one may be. `afterMs` is how much later. */
   readonly beforeMs: number
+  /** How much later than this stream's record the other one may be, in milliseconds. */
   readonly afterMs: number
+  /** How long after its end a window still accepts records, in milliseconds. */
   readonly graceMs: number
   /** True if a left or outer join emits an unmatched record at once, instead of when its window closes. */
   readonly isEager: boolean
@@ -214,6 +227,7 @@ export class JoinWindows {
     this.graceMs = graceMs
   }
 
+  /** The sum of `beforeMs` and `afterMs`. */
   get sizeMs(): number {
     return this.beforeMs + this.afterMs
   }

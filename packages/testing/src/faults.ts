@@ -78,7 +78,17 @@ export class Faults extends RequestFaults {
   }
 
   /** Moves the coordinator of a group or a transactional id to another broker, and resolves with that broker. */
-  async moveCoordinator(of: { readonly groupId: string } | { readonly transactionalId: string }): Promise<TestBroker> {
+  async moveCoordinator(
+    of:
+      | {
+          /** The group whose coordinator moves. */
+          readonly groupId: string
+        }
+      | {
+          /** The transactional id whose coordinator moves. */
+          readonly transactionalId: string
+        },
+  ): Promise<TestBroker> {
     const [kind, key, topic] =
       'groupId' in of
         ? (['group', of.groupId, '__consumer_offsets'] as const)
@@ -91,7 +101,15 @@ export class Faults extends RequestFaults {
   }
 
   /** Removes the members of a group as a session timeout does: all of them, or those of one client id. */
-  async expireSession(groupId: string, { clientId }: { readonly clientId?: string } = {}): Promise<void> {
+  async expireSession(
+    groupId: string,
+    {
+      clientId,
+    }: {
+      /** Selects the member with this `client.id`. */
+      readonly clientId?: string
+    } = {},
+  ): Promise<void> {
     const client = await this.#context.client()
     if ((await describeGroup(client, groupId))?.isShare === true) {
       const advice = "faults.fail('ShareGroupHeartbeat', 'UNKNOWN_MEMBER_ID') makes a worker join again"

@@ -10,6 +10,7 @@ export type Settings = Readonly<Record<string, string | number | boolean>>
 export interface TopicOptions {
   /** The partition count. The default is the broker's `num.partitions`, which is 1. */
   readonly partitions?: number
+  /** The number of replicas of each partition. */
   readonly replicationFactor?: number
   /** Topic settings, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly settings?: Settings
@@ -18,7 +19,10 @@ export interface TopicOptions {
 /**
  * An ACL in the form of `@ottla/client`. The permission defaults to `allow`, and a principal without a type is a user.
  */
-export type TestAcl = Omit<NewAcl, 'permission'> & { readonly permission?: 'allow' | 'deny' }
+export type TestAcl = Omit<NewAcl, 'permission'> & {
+  /** Whether the rule allows or denies the operation. Default: `allow`. */
+  readonly permission?: 'allow' | 'deny'
+}
 
 /** Options of `startBroker`. */
 export interface BrokerOptions {

@@ -8,7 +8,9 @@ import type { TestContext } from './test-context.ts'
 export interface TestCertificates {
   /** The CA certificate that signed the brokers' certificate. */
   readonly ca: string
+  /** The certificate of the user, if one was named. */
   readonly cert?: string
+  /** The private key of that certificate. */
   readonly key?: string
 }
 

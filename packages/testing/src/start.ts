@@ -54,7 +54,18 @@ type Hook = (run: () => Promise<void>) => unknown
 
 /** The hooks of a test runner, under the names of jest and vitest, or of mocha and node:test. */
 export type Hooks =
-  { readonly beforeAll: Hook; readonly afterAll: Hook } | { readonly before: Hook; readonly after: Hook }
+  | {
+      /** The test runner's hook that runs before all tests. */
+      readonly beforeAll: Hook
+      /** The test runner's hook that runs after all tests. */
+      readonly afterAll: Hook
+    }
+  | {
+      /** The test runner's hook that runs before all tests. */
+      readonly before: Hook
+      /** The test runner's hook that runs after all tests. */
+      readonly after: Hook
+    }
 
 /**
  * Starts Kafka before the tests of a file or `describe` block, and closes it after them. It uses the runner's global

@@ -48,6 +48,7 @@ export interface PlatformOptions extends ClusterOptions {
 
 /** A running test broker or cluster in this process, with helpers for topics, groups, requests and faults. */
 export class TestKafka implements AsyncDisposable {
+  /** Makes requests, connections and brokers fail. */
   readonly faults: Faults
   readonly #options: PlatformOptions
   readonly #clock = new MovableClock()
@@ -103,6 +104,7 @@ export class TestKafka implements AsyncDisposable {
     return this.#running().brokers.map(({ host, port }) => addressOf(host, port))
   }
 
+  /** The id of the cluster. */
   get clusterId(): string {
     return this.#running().clusterId
   }
@@ -118,6 +120,7 @@ export class TestKafka implements AsyncDisposable {
     return this.#security.certificates(user)
   }
 
+  /** The brokers' clock, which a test can advance. */
   readonly clock: TestClock = {
     now: () => this.#clock.now(),
     advance: async (duration) => {
@@ -133,18 +136,21 @@ export class TestKafka implements AsyncDisposable {
     return this.#logBook.lines
   }
 
+  /** The schema registry. Throws if it was not started. */
   get registry(): TestRegistry {
     this.#running()
     if (this.#registry === undefined) throw new Error('no schema registry runs: use startPlatform({ registry: true })')
     return this.#registry
   }
 
+  /** The Connect worker. Throws if it was not started. */
   get connect(): TestConnect {
     this.#running()
     if (this.#connect === undefined) throw new Error('no Connect worker runs: use startPlatform({ connect: true })')
     return this.#connect
   }
 
+  /** The SQL server. Throws if it was not started. */
   get sql(): TestSql {
     if (this.#sql === undefined) throw new Error('no SQL server runs: use startPlatform({ sql: true })')
     return this.#sql

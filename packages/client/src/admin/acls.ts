@@ -38,6 +38,7 @@ export type AclResourceType = WordOf<typeof resourceTypes>
  * this client.
  */
 export interface Acl {
+  /** The kind of resource that the rule covers. */
   readonly resourceType: AclResourceType | 'unknown'
   /** The resource name, or `*` for all resources of the type. The cluster resource is named `kafka-cluster`. */
   readonly resourceName: string
@@ -47,7 +48,9 @@ export interface Acl {
   readonly principal: string
   /** The client's IP address, a range such as `10.0.0.0/8` (from Kafka 4.4), or `*` for any host. */
   readonly host: string
+  /** The operation that the rule allows or denies. */
   readonly operation: Operation | 'unknown'
+  /** Whether the rule allows or denies the operation. A denial takes precedence. */
   readonly permission: 'allow' | 'deny' | 'unknown'
 }
 
@@ -59,6 +62,10 @@ export type NewAcl = Omit<Acl, 'patternType' | 'host'> & Partial<Pick<Acl, 'patt
  * with exactly this name. `match` finds every ACL that applies to a resource of this name.
  */
 export interface AclFilter extends Partial<Omit<Acl, 'patternType'>> {
+  /**
+   * `literal` and `prefixed` select the ACLs of that type, and `any` those of both. `match` selects all ACLs that
+   * apply to the named resource, including prefixes and wildcards.
+   */
   readonly patternType?: Acl['patternType'] | 'any' | 'match'
 }
 
@@ -88,7 +95,12 @@ export class AclAdmin {
    * Returns false if one of these ACLs has an address range and the cluster's `metadata.version` is too low for it.
    * Brokers before Kafka 4.4 accept such an ACL, but it matches no client.
    */
-  async enforcesRanges(acls: readonly { readonly host?: string | undefined }[]): Promise<boolean> {
+  async enforcesRanges(
+    acls: readonly {
+      /** The ACL's host, which can be a range of addresses. */
+      readonly host?: string | undefined
+    }[],
+  ): Promise<boolean> {
     if (!acls.some(({ host = '*' }) => isAddressRange(host))) return true
     return enforcesAddressRanges((await new FeatureAdmin(this.#router).describe()).features)
   }

@@ -5,12 +5,14 @@ import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** The result of `admin.cluster.describe`. */
 export interface ClusterDescription {
+  /** The id of the cluster. */
   readonly clusterId: string
   /**
    * The controller's id, or -1 if there is none. A KRaft cluster reports an arbitrary broker, since every broker
    * forwards controller requests.
    */
   readonly controllerId: number
+  /** The brokers of the cluster. */
   readonly brokers: readonly DescribedBroker[]
   /** The operations that the caller may perform on the cluster, if `includeAuthorizedOperations` was set. */
   readonly authorizedOperations: readonly Operation[] | undefined
@@ -18,9 +20,13 @@ export interface ClusterDescription {
 
 /** A broker in a `ClusterDescription`. */
 export interface DescribedBroker {
+  /** The id of the broker. */
   readonly id: number
+  /** The host name or IP address of the broker. */
   readonly host: string
+  /** The port of the broker. */
   readonly port: number
+  /** The `broker.rack` of the broker, or null if it has none. */
   readonly rack: string | null
   /** Whether the broker is registered but not serving, because it is starting, stopping or down. */
   readonly isFenced: boolean

@@ -26,6 +26,7 @@ const resourceTypes = new Codes({ topic: 2, broker: 4, 'broker-logger': 8, 'clie
 
 /** A resource that has settings, such as a topic, broker or group. */
 export interface ConfigResource {
+  /** The kind of resource, such as `topic` or `broker`. */
   readonly type: WordOf<typeof resourceTypes>
   /** A topic name, a group id, a broker id, or '' for the cluster-wide broker default. */
   readonly name: string
@@ -33,8 +34,11 @@ export interface ConfigResource {
 
 /** A change to one setting. `append` and `subtract` apply to list settings, and `delete` needs no value. */
 export interface ConfigChange {
+  /** The name of the setting. */
   readonly name: string
+  /** `set` replaces the value, and `delete` restores the default. `append` and `subtract` change a list. */
   readonly operation: 'set' | 'delete' | 'append' | 'subtract'
+  /** The value to set, append or subtract. */
   readonly value?: string
 }
 
@@ -68,21 +72,39 @@ const types = new Codes({
 
 /** The effective value of one setting, and its source. */
 export interface ConfigSetting {
+  /** The name of the setting. */
   readonly name: string
   /** `null` if the setting is sensitive or has no value. */
   readonly value: string | null
+  /** Where the value comes from, such as the topic's own settings or the broker's default. */
   readonly source: ConfigSource
+  /** Whether the setting cannot be changed while the broker runs. */
   readonly isReadOnly: boolean
+  /** Whether the value is a secret, which the broker does not return. */
   readonly isSensitive: boolean
+  /** The type of the value. */
   readonly type: WordOf<typeof types> | 'unknown'
   /** All sources that define this setting, in order of precedence. Requires `includeSynonyms`. */
-  readonly synonyms: readonly { readonly name: string; readonly value: string | null; readonly source: ConfigSource }[]
+  readonly synonyms: readonly {
+    /** The name of the setting. */
+    readonly name: string
+    /** The value in that source. */
+    readonly value: string | null
+    /** Where the value comes from, such as the topic's own settings or the broker's default. */
+    readonly source: ConfigSource
+  }[]
+  /** The broker's description of the setting, if it was requested. */
   readonly documentation: string | undefined
   /**
    * When the setting got its current value. Requires the option `includeTimes`. If `isExact` is false, only an upper
    * bound is known: the value was set at some point before `timeMs`.
    */
-  readonly since?: { readonly timeMs: number; readonly isExact: boolean }
+  readonly since?: {
+    /** The time of the change, in milliseconds since 1970. */
+    readonly timeMs: number
+    /** False if the value was set at an unknown time before `timeMs`. */
+    readonly isExact: boolean
+  }
 }
 
 /** The options of `admin.configs.describe`. */
@@ -99,7 +121,9 @@ export interface DescribeConfigsOptions {
 
 /** The changes to the settings of one resource. */
 export interface ConfigChanges {
+  /** The topic, broker or other resource that has the settings. */
   readonly resource: ConfigResource
+  /** The changes to make. Other settings keep their values. */
   readonly changes: readonly ConfigChange[]
 }
 

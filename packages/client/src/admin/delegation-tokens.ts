@@ -12,20 +12,24 @@ export type Principal = `${string}:${string}`
 
 /** A delegation token. Its times are in milliseconds since the Unix epoch. */
 export interface DelegationToken {
+  /** The id of the token, which is the user name in a login. */
   readonly id: string
   /**
    * The token's secret. Authenticate with `sasl: { mechanism, username: id, password, isToken: true }`, where
    * `password` is this value in base64.
    */
   readonly hmac: Uint8Array
+  /** The principal whose permissions the token has. */
   readonly owner: Principal
   /** The principal that requested the token; `undefined` if the broker is too old to report it. */
   readonly requester: Principal | undefined
+  /** When the token was issued, in milliseconds since 1970. */
   readonly issuedMs: number
   /** The time at which the token expires unless it is renewed. */
   readonly expiresMs: number
   /** The time beyond which the token cannot be renewed. */
   readonly endsMs: number
+  /** The principals that may renew the token, besides its owner. */
   readonly renewers: readonly Principal[]
 }
 

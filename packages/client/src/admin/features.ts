@@ -5,8 +5,11 @@ import { readValidateOnly } from './requests/validate-only.ts'
 
 /** A feature's supported range on one broker, and its finalized level in the cluster. */
 export interface FeatureDescription {
+  /** The name of the feature, such as `metadata.version`. */
   readonly name: string
+  /** The lowest level that the responding node supports. */
   readonly minSupported: number
+  /** The highest level that the responding node supports. */
   readonly maxSupported: number
   /** The finalized level, or 0 if the feature is not finalized. */
   readonly finalized: number
@@ -22,13 +25,17 @@ export interface FeatureLevels {
 
 /** A new level for a feature. An `unsafe-downgrade` may lose metadata. */
 export interface FeatureUpdate {
+  /** The name of the feature, such as `metadata.version`. */
   readonly feature: string
+  /** The level to set. */
   readonly level: number
+  /** The direction of the change. An unsafe downgrade may lose metadata. */
   readonly type: 'upgrade' | 'safe-downgrade' | 'unsafe-downgrade'
 }
 
 /** The result of updating one feature. */
 export interface FeatureUpdateResult {
+  /** The name of the feature, such as `metadata.version`. */
   readonly feature: string
   /** The reason that the update failed, if it did. */
   readonly error: KafkaError | undefined
@@ -79,7 +86,10 @@ export class FeatureAdmin {
    */
   async update(
     updates: readonly FeatureUpdate[],
-    options: { readonly validateOnly?: boolean } = {},
+    options: {
+      /** Checks the request without changing anything. Default: false. */
+      readonly validateOnly?: boolean
+    } = {},
   ): Promise<FeatureUpdateResult[]> {
     const request = {
       timeoutMs,

@@ -13,6 +13,7 @@ import type { Router } from '../routing.ts'
 export interface LinkSettings {
   /** Brokers of the source as `host:port`, separated by commas. */
   readonly source?: string | undefined
+  /** The topics to copy, by name. */
   readonly topics?: readonly string[] | undefined
   /** An RE2 expression that selects more topics by their whole names, including future ones. Empty for none. */
   readonly topicPattern?: string | undefined
@@ -20,7 +21,9 @@ export interface LinkSettings {
   readonly excludePattern?: string | undefined
   /** The same for the groups whose offsets are copied. Defaults to all groups. */
   readonly groupPattern?: string | undefined
+  /** Whether the link copies ACLs. */
   readonly syncsAcls?: boolean | undefined
+  /** Whether the link copies the schema registry's subjects. */
   readonly syncsSchemas?: boolean | undefined
   /** The limit for each broker, or 0 for none. */
   readonly throttleBytesPerSecond?: number | undefined
@@ -38,7 +41,9 @@ export interface CutoverOptions {
 
 /** A topic of a cluster link. An offset or lag of -1 is unknown. */
 export interface LinkedTopic {
+  /** The name of the topic. */
   readonly name: string
+  /** The state of the copy. It becomes writable when it is `promoted`. */
   readonly state: 'copying' | 'failed' | 'promoting' | 'failing-over' | 'promoted'
   /** Why the topic has failed, or which records it lacked at promotion. */
   readonly cause: string | null
@@ -46,17 +51,28 @@ export interface LinkedTopic {
   readonly warning?: string | null
   /** How many of the source's offsets are not copied. It no longer changes after promotion. */
   readonly lag: number
+  /** The progress of each partition. */
   readonly partitions: readonly {
+    /** The number of the partition, counted from 0. */
     readonly partition: number
+    /** The end offset of the copy. */
     readonly copiedOffset: number
+    /** The end offset in the source cluster. */
     readonly sourceEndOffset: number
   }[]
 }
 
 /** A group whose offsets a cluster link copies. */
 export interface LinkedGroup {
+  /** The id of the group. */
   readonly groupId: string
+  /**
+   * `synced` if the offsets are current. `behind`: the group has read records that are not copied yet. `ahead`: it has
+   * higher offsets in this cluster. `active-here`: it has members in this cluster. `retrying`: setting the offsets has
+   * failed.
+   */
   readonly state: 'synced' | 'behind' | 'ahead' | 'active-here' | 'retrying'
+  /** Whether the group has members in the source cluster. */
   readonly isActiveOnSource: boolean
   /** How far the copied offsets are below the source's, because the records are not copied yet. */
   readonly lag: number
@@ -64,15 +80,25 @@ export interface LinkedGroup {
 
 /** The settings and state of a cluster link. */
 export interface LinkDescription {
+  /** The name of the link. */
   readonly name: string
+  /** Brokers of the source cluster as `host:port`, separated by commas. */
   readonly bootstrapServers: string
+  /** The id of the source cluster. */
   readonly sourceClusterId: string
+  /** The topics to copy, by name. */
   readonly topicNames: readonly string[]
+  /** An RE2 expression that selects further topics by their whole names, or null. */
   readonly topicPattern: string | null
+  /** An RE2 expression for the topics that `topicPattern` must not select, or null. */
   readonly excludePattern?: string | null
+  /** An RE2 expression for the groups whose offsets are copied. */
   readonly groupPattern: string
+  /** Whether the link copies ACLs. */
   readonly syncsAcls: boolean
+  /** Whether the link copies the schema registry's subjects. */
   readonly syncsSchemas: boolean
+  /** The rate at which each broker may copy, or 0 for no limit. */
   readonly throttleBytesPerSecond: number
   /** Whether the whole link was promoted or failed over. */
   readonly isClosed: boolean
@@ -84,7 +110,9 @@ export interface LinkDescription {
   readonly problems: readonly string[]
   /** The things on the source that the link leaves out. */
   readonly notes: readonly string[]
+  /** The topics that the link has copied or is copying. */
   readonly topics: readonly LinkedTopic[]
+  /** The groups whose offsets the link copies. */
   readonly groups: readonly LinkedGroup[]
 }
 
@@ -130,7 +158,12 @@ export class LinkAdmin {
   create({
     name,
     ...settings
-  }: LinkSettings & { readonly name: string; readonly source: string }): Promise<LinkDescription> {
+  }: LinkSettings & {
+    /** The name of the link. */
+    readonly name: string
+    /** Brokers of the source cluster as `host:port`, separated by commas. */
+    readonly source: string
+  }): Promise<LinkDescription> {
     return this.#define('create', name, settings)
   }
 
@@ -155,7 +188,13 @@ export class LinkAdmin {
    */
   promote(
     name: string,
-    { stillMs = 2_000, ...options }: CutoverOptions & { readonly stillMs?: number | undefined } = {},
+    {
+      stillMs = 2_000,
+      ...options
+    }: CutoverOptions & {
+      /** How long the source must have had no new records, in milliseconds. Default: 2,000. */
+      readonly stillMs?: number | undefined
+    } = {},
   ): Promise<LinkDescription> {
     return this.#cutOver({ action: 'promote', name, stillMs }, options)
   }

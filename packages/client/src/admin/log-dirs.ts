@@ -12,21 +12,25 @@ import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** A broker's log directory and the replicas in it. */
 export interface LogDirectory {
+  /** The absolute path of the directory. */
   readonly path: string
   /** The reason that the broker cannot use this directory, such as a disk failure. */
   readonly error: KafkaError | undefined
   /** The size of the directory's volume; `undefined` if the broker is too old to report it. */
   readonly totalBytes: number | undefined
+  /** The free space on its disk, in bytes. */
   readonly usableBytes: number | undefined
   /** Whether the directory is excluded from receiving new partitions (KIP-1066). */
   readonly isCordoned: boolean
   /** The reason that recent writes failed although the directory is online, such as a full disk. Only Ottla reports it. */
   readonly writeFailure?: string
+  /** The replicas that are stored in it. */
   readonly replicas: readonly StoredReplica[]
 }
 
 /** A replica in a log directory, with its size. */
 export interface StoredReplica extends TopicPartition {
+  /** The size of the replica's segments on this disk, in bytes. */
   readonly sizeBytes: number
   /**
    * How far the replica lags behind the high watermark. A future replica reports its lag behind the current replica.
@@ -38,31 +42,46 @@ export interface StoredReplica extends TopicPartition {
 
 /** The state of a topic's tiered storage, summed over the partitions that one broker leads. */
 export interface TopicTiering {
+  /** The name of the topic. */
   readonly topic: string
   /** The size of the remote segments, before compression. */
   readonly remoteBytes: number
+  /** The number of segments in the remote store. */
   readonly remoteSegments: number
   /** The size of the closed segments that are not copied yet. */
   readonly copyLagBytes: number
+  /** The number of closed segments that are not copied yet. */
   readonly copyLagSegments: number
   /** The age of the oldest segment that is not copied yet, including the active one. It is -1 for Ottla up to 0.4.0. */
   readonly uncopiedAgeMs?: number
   /** The number of failed copies since the broker started. The other error counts cover the same time. */
   readonly copyErrors: number
+  /** The number of failed reads from the remote store. */
   readonly fetchErrors: number
+  /** The number of failed deletions in the remote store. */
   readonly deleteErrors: number
   /** The last error of work that has not succeeded since. A missing or corrupt object is reported until a restart. */
-  readonly lastError: { readonly message: string; readonly timeMs: number } | undefined
+  readonly lastError:
+    | {
+        /** The message of the error. */
+        readonly message: string
+        /** When it occurred, in milliseconds since 1970. */
+        readonly timeMs: number
+      }
+    | undefined
 }
 
 /** A broker's storage. Only an Ottla broker with tiered storage reports `tiering`. */
 export interface BrokerStorage {
+  /** The broker's log directories. */
   readonly directories: readonly LogDirectory[]
+  /** The state of tiered storage for each topic. Only Ottla's brokers report it. */
   readonly tiering?: readonly TopicTiering[]
 }
 
 /** A replica, and the log directory on the same broker to move it to. */
 export interface ReplicaPlace extends TopicPartition {
+  /** The id of the broker. */
   readonly brokerId: number
   /** The target log directory, spelled as in the broker's `log.dirs`. */
   readonly directory: string

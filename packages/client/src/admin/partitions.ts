@@ -48,6 +48,7 @@ export interface FoundPlace {
   readonly offset: number
   /** The record's timestamp if the lookup was by time, otherwise -1. */
   readonly timestamp: number
+  /** The leader epoch at that offset. */
   readonly leaderEpoch: number | undefined
 }
 
@@ -65,8 +66,11 @@ export interface MoveOptions {
 
 /** A partition reassignment in progress, with the replicas that are being added and removed. */
 export interface OngoingMove extends TopicPartition {
+  /** All current replicas, including those that are being added or removed. */
   readonly replicas: readonly number[]
+  /** The brokers that are getting a replica. */
   readonly adding: readonly number[]
+  /** The brokers that will lose their replica. */
   readonly removing: readonly number[]
 }
 
@@ -74,6 +78,7 @@ export interface OngoingMove extends TopicPartition {
 export interface BalancerStatus {
   /** The balancer is `waiting` if it moves nothing because of `obstacles`. A drain is `moving` even if it is not enabled. */
   readonly state: 'off' | 'paused' | 'planning' | 'moving' | 'waiting' | 'balanced'
+  /** Whether the balancer is turned on. */
   readonly isEnabled: boolean
   /** Sentences that say what the balancer cannot do now, and why. */
   readonly obstacles: readonly string[]
@@ -82,14 +87,25 @@ export interface BalancerStatus {
   /** The number of partitions with a replica that should leave a drained or dead broker but cannot. */
   readonly blockedCount: number
   /** The brokers that are being drained, with their remaining replicas. The count is -1 while the balancer starts. */
-  readonly drains: readonly { readonly brokerId: number; readonly replicaCount: number; readonly sizeBytes: number }[]
+  readonly drains: readonly {
+    /** The id of the broker. */
+    readonly brokerId: number
+    /** The number of replicas that the broker still has. */
+    readonly replicaCount: number
+    /** The size of those replicas, in bytes. */
+    readonly sizeBytes: number
+  }[]
+  /** The ids of the brokers that the balancer considers dead. */
   readonly deadBrokers: readonly number[]
   /** The reassignments in progress that the balancer started. */
   readonly moves: readonly (TopicPartition & {
+    /** The brokers that had the partition before the move. */
     readonly replicas: readonly number[]
+    /** The brokers that will have the partition after the move. */
     readonly newReplicas: readonly number[]
     /** Why the partition moves: `evacuation`, `racks`, `replicas` or `disks`. */
     readonly goal: string
+    /** When the move began, in milliseconds since 1970. */
     readonly startedMs: number
   })[]
 }

@@ -10,37 +10,54 @@ import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** The result of `admin.quorum.describe`. */
 export interface QuorumDescription {
+  /** The id of the active controller. */
   readonly leaderId: number
+  /** The epoch of the active controller. */
   readonly leaderEpoch: number
+  /** The offset after the last committed record of the metadata log. */
   readonly highWatermark: number
+  /** The controllers that vote. */
   readonly voters: readonly QuorumReplica[]
   /** The nodes that replicate the metadata log without voting, such as brokers. */
   readonly observers: readonly QuorumReplica[]
   /** The voters' endpoints; empty if the broker is too old to report them. */
-  readonly nodes: readonly { readonly id: number; readonly endpoints: readonly VoterEndpoint[] }[]
+  readonly nodes: readonly {
+    /** The id of the node. */
+    readonly id: number
+    /** The addresses of the node's controller listeners. */
+    readonly endpoints: readonly VoterEndpoint[]
+  }[]
 }
 
 /** The replication progress of one voter or observer of the metadata log. */
 export interface QuorumReplica {
+  /** The id of the node. */
   readonly id: number
+  /** The id of the directory that holds the node's metadata log. */
   readonly directoryId: Uuid
+  /** The offset after the last metadata record that the node has. */
   readonly logEndOffset: number
   /**
    * The time of the replica's last fetch, in milliseconds since the epoch; `undefined` if the leader does not know it.
    */
   readonly lastFetchMs: number | undefined
+  /** When the node last had all of the leader's records, in milliseconds since 1970; `undefined` if that is unknown. */
   readonly lastCaughtUpMs: number | undefined
 }
 
 /** A controller listener: its name and address. */
 export interface VoterEndpoint {
+  /** The name of the listener, such as `CONTROLLER`. */
   readonly name: string
+  /** The host name or IP address of the listener. */
   readonly host: string
+  /** The port of the listener. */
   readonly port: number
 }
 
 /** Identifies a controller by node id and directory id. */
 export interface Voter {
+  /** The id of the node. */
   readonly id: number
   /** The `directory.id` in the `meta.properties` file of the voter's metadata log directory. */
   readonly directoryId: Uuid

@@ -20,6 +20,7 @@ export type QuotaValues = Readonly<Record<string, number>>
 
 /** The changes to the quotas of one entity. */
 export interface QuotaChange {
+  /** The user, client id or IP address to which the quotas apply. */
   readonly entity: QuotaEntity
   /** The values to set. `undefined` removes a value, and keys that are not listed stay unchanged. */
   readonly values: Readonly<Record<string, number | undefined>>

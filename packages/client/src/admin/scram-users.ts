@@ -13,13 +13,17 @@ const mechanisms = new Codes<ScramName>({ 'SCRAM-SHA-256': 1, 'SCRAM-SHA-512': 2
 
 /** The mechanism and iteration count of a stored SCRAM credential. */
 export interface ScramCredentialInfo {
+  /** The SCRAM mechanism of the credential. */
   readonly mechanism: ScramName | 'unknown'
+  /** How many times the password was hashed. */
   readonly iterations: number
 }
 
 /** A SCRAM password to set for a user. */
 export interface NewScramCredential {
+  /** The name of the user. */
   readonly user: string
+  /** The SCRAM mechanism of the credential. */
   readonly mechanism: ScramName
   /** The password. The client salts and hashes it, so it never leaves this process. */
   readonly password: string
@@ -82,7 +86,12 @@ export class ScramUserAdmin {
 
   /** Deletes users' credentials for the given mechanisms. */
   async delete(
-    credentials: readonly { readonly user: string; readonly mechanism: ScramName }[],
+    credentials: readonly {
+      /** The name of the user. */
+      readonly user: string
+      /** The SCRAM mechanism of the credential. */
+      readonly mechanism: ScramName
+    }[],
   ): Promise<Outcome<{ user: string }>[]> {
     const deletions = credentials.map(({ user, mechanism }) => ({
       name: user,

@@ -11,26 +11,34 @@ import { type Outcome, outcomesOf } from './results/outcome.ts'
 export interface TopicDescription {
   /** The topic id; `undefined` if the broker is too old to have topic ids. */
   readonly id: Uuid | undefined
+  /** Whether the topic is one of the brokers' own, such as `__consumer_offsets`. */
   readonly isInternal: boolean
   /** The operations that the caller may perform on the topic, if `includeAuthorizedOperations` was set. */
   readonly authorizedOperations: readonly Operation[] | undefined
+  /** The partitions of the topic. */
   readonly partitions: readonly PartitionDescription[]
 }
 
 /** The leader and replicas of one partition. */
 export interface PartitionDescription {
+  /** The number of the partition, counted from 0. */
   readonly partition: number
   /** The leader's broker id, or -1 if the partition has no leader. */
   readonly leader: number
+  /** A counter that grows with each new leader of the partition. */
   readonly leaderEpoch: number
+  /** The ids of the brokers that have a replica. The first one is the preferred leader. */
   readonly replicas: readonly number[]
+  /** The ids of the brokers whose replicas are in sync. */
   readonly isr: readonly number[]
+  /** The ids of the brokers whose replicas are offline. */
   readonly offlineReplicas: readonly number[]
   /**
    * Replicas outside the ISR that can become leader without data loss (KIP-966); `undefined` if the broker does not
    * report them.
    */
   readonly eligibleLeaders: readonly number[] | undefined
+  /** The ids of the brokers that were last known to be eligible as leader. */
   readonly lastKnownEligibleLeaders: readonly number[] | undefined
 }
 

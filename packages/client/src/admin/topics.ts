@@ -20,6 +20,7 @@ import { type DescribeTopicsOptions, describeTopics, type TopicDescription } fro
 
 /** A topic to create. */
 export interface TopicToCreate {
+  /** The name of the topic. */
   readonly name: string
   /** The number of partitions. Defaults to the broker's `num.partitions`. */
   readonly partitions?: number
@@ -37,11 +38,13 @@ export interface CreatedTopic {
   readonly id: Uuid | undefined
   /** The partition count; `undefined` if the broker is too old to report it or the caller lacks permission. */
   readonly partitions: number | undefined
+  /** The number of replicas of each partition. */
   readonly replicationFactor: number | undefined
 }
 
 /** A request to add partitions to a topic. */
 export interface MorePartitions {
+  /** The name of the topic. */
   readonly topic: string
   /** The new total number of partitions, including the existing ones. */
   readonly count: number
@@ -50,7 +53,12 @@ export interface MorePartitions {
 }
 
 /** Identifies a topic by name or by id. An id does not match a later topic with the same name. */
-export type TopicName = string | { readonly id: Uuid }
+export type TopicName =
+  | string
+  | {
+      /** The id of the topic. */
+      readonly id: Uuid
+    }
 
 /** The options of admin calls that support a dry run. */
 export interface CheckOptions {
@@ -210,7 +218,10 @@ export class TopicAdmin {
    * Deletes the records before an offset by advancing the log start offset. An offset of -1 means the high watermark.
    */
   async deleteRecords(
-    before: readonly (TopicPartition & { readonly offset: number })[],
+    before: readonly (TopicPartition & {
+      /** The records before this offset are deleted. -1 means the high watermark. */
+      readonly offset: number
+    })[],
   ): Promise<Outcome<TopicPartition, { readonly earliest: number }>[]> {
     const deleted = await askEach<(typeof before)[number], { earliest: number }>(this.#router, before, {
       ...atLeaders(this.#router),

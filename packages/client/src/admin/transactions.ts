@@ -17,9 +17,13 @@ import { throwIfFailed } from './results/throw-if-failed.ts'
 
 /** A transactional id as `admin.transactions.list` returns it. */
 export interface ListedTransaction {
+  /** The `transactional.id` of the producer. */
   readonly transactionalId: string
+  /** The id of the broker that coordinates the transaction. */
   readonly coordinatorId: number
+  /** The id that the broker has given the producer. */
   readonly producerId: number
+  /** The state of the transaction, such as `Ongoing` or `CompleteCommit`. */
   readonly state: string
 }
 
@@ -39,20 +43,32 @@ export interface TransactionsFilter {
 
 /** The state of a transactional id, with the partitions of its open transaction. */
 export interface TransactionDescription extends ListedTransaction {
+  /** The producer's epoch. A higher epoch fences the lower ones. */
   readonly producerEpoch: number
+  /** The producer's `transaction.timeout.ms`. */
   readonly timeoutMs: number
   /** The start time of the open transaction; `undefined` if there is none. */
   readonly startMs: number | undefined
-  readonly partitions: readonly { readonly topic: string; readonly partition: number }[]
+  /** The partitions of the open transaction. */
+  readonly partitions: readonly {
+    /** The name of the topic. */
+    readonly topic: string
+    /** The number of the partition, counted from 0. */
+    readonly partition: number
+  }[]
 }
 
 /** A producer's state in one partition's log. */
 export interface PartitionProducer {
+  /** The id that the broker has given the producer. */
   readonly producerId: number
+  /** The producer's epoch. A higher epoch fences the lower ones. */
   readonly producerEpoch: number
   /** The coordinator epoch of the last transaction marker, or -1 before the first marker. */
   readonly coordinatorEpoch: number
+  /** The sequence number of the producer's last record in the partition. */
   readonly lastSequence: number
+  /** The timestamp of the producer's last write to the partition, in milliseconds since 1970. */
   readonly lastTimestampMs: number
   /** The first offset of the open transaction; `undefined` if there is none. */
   readonly transactionStartOffset: number | undefined
@@ -60,7 +76,9 @@ export interface PartitionProducer {
 
 /** Identifies a partition by topic name and partition number. */
 export interface PartitionName {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
 }
 

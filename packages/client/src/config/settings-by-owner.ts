@@ -10,12 +10,23 @@ const connectionSettings = { ...clientSettings, ...securitySettings }
 /** The entries of a properties file, split into the options of each component. */
 export interface SettingsByOwner {
   /** The options for `connect`. */
-  readonly client: OptionsOf<typeof connectionSettings> & { readonly 'bootstrap.servers'?: string }
+  readonly client: OptionsOf<typeof connectionSettings> & {
+    /** The brokers to connect to, as `host:port` separated by commas. */
+    readonly 'bootstrap.servers'?: string
+  }
+  /** The options for `client.producer`. */
   readonly producer: OptionsOf<typeof producerSettings>
+  /** The options for `client.consumer`. */
   readonly consumer: OptionsOf<typeof consumerSettings>
+  /** The options for `client.shareConsumer`. */
   readonly shareConsumer: OptionsOf<typeof shareConsumerSettings>
   /** Unknown names, each with the nearest known one. */
-  readonly unknown: readonly { readonly name: string; readonly nearest: string | undefined }[]
+  readonly unknown: readonly {
+    /** The name as it was given. */
+    readonly name: string
+    /** The known name that it resembles, if any. */
+    readonly nearest: string | undefined
+  }[]
 }
 
 /** Matches the Java client settings that this client replaces with an option, or that only other tools use. */

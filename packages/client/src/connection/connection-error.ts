@@ -21,9 +21,15 @@ export type ConnectionErrorKind =
 
 /** A transport failure between client and broker. `kind` says which one. */
 export class ConnectionError extends Error {
+  /** How the connection has failed. */
   readonly kind: ConnectionErrorKind
   /** The broker's address, if an open connection has failed. */
-  declare address?: { readonly host: string; readonly port: number }
+  declare address?: {
+    /** The host name or IP address of the broker. */
+    readonly host: string
+    /** The port of the broker. */
+    readonly port: number
+  }
 
   constructor(kind: ConnectionErrorKind, message: string, options?: { cause?: unknown }) {
     super(message, options)

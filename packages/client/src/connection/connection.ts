@@ -71,14 +71,21 @@ export type ConnectionProtection = Pick<ConnectionOptions, 'tls' | 'authenticate
 
 /** A request that has been sent, as an `ExchangeObserver` sees it. */
 export interface Exchange {
+  /** The API of the request. */
   readonly api: ApiInfo
+  /** The version of the API in which the request was sent. */
   readonly version: number
+  /** The number that matches the response to its request. */
   readonly correlationId: number
+  /** The host name or IP address of the broker. */
   readonly host: string
+  /** The port of the broker. */
   readonly port: number
+  /** The `client.id` of the client. */
   readonly clientId: string
   /** The send time on the monotonic clock. */
   readonly sentMs: number
+  /** The body of the request. */
   readonly request: unknown
   /** The size of the encoded request. */
   readonly sizeBytes?: number
@@ -86,9 +93,11 @@ export interface Exchange {
 
 /** Observes all requests and responses, for metrics, events and tracing. Its methods must not throw. */
 export interface ExchangeObserver {
+  /** Called when a request has been sent. */
   onSent(exchange: Exchange): void
   /** Called when a response arrives. `response` is undefined for a request that expects none. */
   onAnswered(exchange: Exchange, response: unknown, sizeBytes: number): void
+  /** Called when a request has had no response in time. */
   onTimedOut(exchange: Exchange): void
 }
 
@@ -118,7 +127,9 @@ interface Pending {
  * the connection closes.
  */
 export class Connection {
+  /** The host name or IP address of the broker. */
   readonly host: string
+  /** The port of the broker. */
   readonly port: number
   readonly #clock: Clock
   readonly #clientId: string
@@ -186,6 +197,7 @@ export class Connection {
     this.#lastUsedMs = options.clock.monotonicMs()
   }
 
+  /** Whether requests can still be sent. */
   get isOpen(): boolean {
     return this.#socket !== undefined && this.#failure === undefined
   }
@@ -256,7 +268,12 @@ export class Connection {
   sendWithoutResponse<Request, Response>(
     api: ApiSpec<Request, Response>,
     request: MessageInput<Request>,
-    options: { readonly versionMax?: number; readonly onDone?: (error?: unknown) => void } = {},
+    options: {
+      /** The highest version of the API to use. */
+      readonly versionMax?: number
+      /** Called when the request has been written, or with the error that has prevented it. */
+      readonly onDone?: (error?: unknown) => void
+    } = {},
   ): void {
     const { versionMax, onDone } = options
     const socket = this.#openSocket()

@@ -18,7 +18,12 @@ import { TopicIdStamp } from './records/topic-id-stamp.ts'
 /**
  * An offset to commit, which is the offset after the last processed record. A consumed record can be passed instead.
  */
-export type OffsetToCommit = TopicPartition & { readonly offset: number; readonly metadata?: string }
+export type OffsetToCommit = TopicPartition & {
+  /** The offset of the next record to read. */
+  readonly offset: number
+  /** A string that is stored with the offset, for the application's own use. */
+  readonly metadata?: string
+}
 
 /** Turns what the application says about its records into offsets to commit, alone or in a transaction. */
 export class Commits {

@@ -27,7 +27,13 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array> extends Consume
    * What happens to records that cannot be deserialized. By default, reading stops there. `{ deadLetterTopic }` writes them to
    * that topic unchanged, with the `failureHeaders`.
    */
-  readonly undecodable?: UndecodableRecords | { readonly deadLetterTopic: string } | undefined
+  readonly undecodable?:
+    | UndecodableRecords
+    | {
+        /** The topic to which a record that cannot be deserialized is written. */
+        readonly deadLetterTopic: string
+      }
+    | undefined
   /**
    * Whether the record or batch at which a loop exits, by `break` or by an exception, is delivered again by the next
    * loop, `poll` or `run`. By default they continue after it, and auto-commit stays before it until `commit` is called.
@@ -54,7 +60,16 @@ export interface ConsumerOptions<K = Uint8Array, V = Uint8Array> extends Consume
    * re-created, or the log was truncated to `truncatedTo`. The verdict says which. If it throws, so does the consumer.
    */
   readonly onPositionLost?:
-    | ((lost: { topic: string; partition: number; truncatedTo: number | undefined; verdict: Verdict }) => void)
+    | ((lost: {
+        /** The name of the topic. */
+        topic: string
+        /** The number of the partition, counted from 0. */
+        partition: number
+        /** The offset to which the log was truncated, if that is the cause. */
+        truncatedTo: number | undefined
+        /** What has happened to the position. */
+        verdict: Verdict
+      }) => void)
     | undefined
   /** How long a classic group waits for this member during a rebalance. Defaults to `max.poll.interval.ms`. */
   readonly rebalanceTimeoutMs?: number | undefined

@@ -159,14 +159,23 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    */
   run<const Options>(
     options: RunOptions<RetriedRecord<R>, BatchOf<R>> & {
+      /** Not set. With a transactional producer, the handler gets a transaction too. */
       readonly producer?: undefined
-      readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
+      /** What to do when the handler fails. With retry topics, a record's `topic` can be one of them. */
+      readonly onFailure: {
+        /** The topics in which a failed record waits for further attempts. */
+        readonly retryTopics: readonly RetryTopic[]
+      }
     } & ExclusiveConsumerRun<Options>,
   ): Promise<void>
   /** Runs in transactions, with retry topics. */
   run<const Options>(
     options: TransactionalRunOptions<RetriedRecord<R>> & {
-      readonly onFailure: { readonly retryTopics: readonly RetryTopic[] }
+      /** What to do when the handler fails. With retry topics, a record's `topic` can be one of them. */
+      readonly onFailure: {
+        /** The topics in which a failed record waits for further attempts. */
+        readonly retryTopics: readonly RetryTopic[]
+      }
     } & ExclusiveConsumerRun<Options>,
   ): Promise<void>
   /** Commits each batch's output and offsets in one transaction, and repeats the batch after an abort. */
@@ -346,7 +355,10 @@ export class Consumer<R extends ConsumedRecord<unknown, unknown> = ConsumedRecor
    * The consumer's identity in its group, which a transaction needs to commit consumed offsets. Throws while the
    * consumer is not a member, because another member may own its partitions.
    */
-  get groupMember(): { readonly groupId: string } & Committer {
+  get groupMember(): {
+    /** The id of the group. */
+    readonly groupId: string
+  } & Committer {
     return this.#commits.groupMember
   }
 

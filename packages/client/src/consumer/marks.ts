@@ -10,7 +10,18 @@ import { TopicIdStamp } from './records/topic-id-stamp.ts'
 
 /** A delivered record or batch, or an object with its topic, partition and offsets. */
 export type Markable = TopicPartition &
-  ({ readonly offset: number } | { readonly firstOffset: number; readonly nextOffset?: number })
+  (
+    | {
+        /** The offset of the record. */
+        readonly offset: number
+      }
+    | {
+        /** The offset of the batch's first record. */
+        readonly firstOffset: number
+        /** The offset after the batch. */
+        readonly nextOffset?: number
+      }
+  )
 
 const CHECK_MS = 5_000
 

@@ -15,11 +15,20 @@ import { LATEST, timestampOfPosition } from './offsets/list-offsets.ts'
 import type { ConsumedRecord, RecordOrigin } from './records/consumed-record.ts'
 
 /** Where to start reading: an offset, `earliest`, `latest`, or the first record at or after a time. */
-export type StartPosition = number | 'earliest' | 'latest' | { readonly timestampMs: number }
+export type StartPosition =
+  | number
+  | 'earliest'
+  | 'latest'
+  | {
+      /** Starts at the first record whose timestamp is at or after this time, in milliseconds since 1970. */
+      readonly timestampMs: number
+    }
 
 /** The options of `client.read`. */
 export interface ReadOptions {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
   /** Where to start reading. */
   readonly from: StartPosition

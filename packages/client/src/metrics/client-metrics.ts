@@ -22,7 +22,9 @@ export interface ClientMetric {
   readonly group: string
   /** The metric name, such as `request-latency-avg`. Names that end in `-total` are cumulative. */
   readonly name: string
+  /** The labels of the value, such as its topic. */
   readonly tags: Readonly<Record<string, string>>
+  /** The current value. */
   readonly value: number
   /** The Prometheus type. All metrics of `client.metrics()` have one. */
   readonly type?: 'counter' | 'gauge'

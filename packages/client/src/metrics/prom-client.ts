@@ -4,7 +4,9 @@ import { formatFamilyName, groupFamilies } from './prometheus.ts'
 
 /** The part of a `prom-client` registry that the client uses, so that it need not install that package. */
 export interface PrometheusRegistry {
+  /** Adds a metric to the registry. */
   registerMetric(metric: never): void
+  /** Returns the metric with this name, if it is registered. */
   getSingleMetric(name: string): unknown
 }
 

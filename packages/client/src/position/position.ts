@@ -2,7 +2,9 @@ import type { TopicPartition } from '../consumer/offsets/topic-partition.ts'
 
 /** Identifies the log to which offsets belong. A link changes both IDs, and a restore may change neither. */
 export type LogIdentity = {
+  /** The id of the cluster that has the log. */
   readonly clusterId?: string | undefined
+  /** The id of the topic. It changes if the topic is deleted and created again. */
   readonly topicId?: string | undefined
   /** The first leader epoch after the topic's last restore, or -1 if there was none. */
   readonly restoreEpoch?: number | undefined

@@ -3,24 +3,49 @@ import { KafkaError } from '@ottla/protocol'
 import type { Position } from './position.ts'
 
 type Finding =
-  /** The log has all records from the position on. */
-  | { readonly kind: 'continues' }
-  /** A link or a restore has copied the log up to `copyEnd`. If that is before the position, records were lost. */
-  | { readonly kind: 'moved'; readonly copyEnd: number }
-  /** The topic was deleted and created again. */
-  | { readonly kind: 'recreated' }
-  /** The log has lost records that were read, and new ones get their offsets. */
-  | { readonly kind: 'truncated' }
-  /** Records were deleted before they were read. */
-  | { readonly kind: 'overtaken' }
-  /** The reader was behind for longer than `delete.retention.ms`, and compaction has removed unread records. */
-  | { readonly kind: 'tombstonesLost' }
-  | { readonly kind: 'partitionsAdded' }
-  /** The partition does not exist, the position has no topic ID, or it is from a cluster of which this is no known copy. */
-  | { readonly kind: 'unknown'; readonly reason: 'missing' | 'no-id' | 'other-cluster' }
+  | {
+      /** The position is still valid. */
+      readonly kind: 'continues'
+    }
+  | {
+      /** A link or a restore has copied the log to this cluster. */
+      readonly kind: 'moved'
+      /** The offset up to which the log was copied. If it is before the position, records were lost. */
+      readonly copyEnd: number
+    }
+  | {
+      /** The topic was deleted and created again. */
+      readonly kind: 'recreated'
+    }
+  | {
+      /** The log has lost records that were read, and new ones get their offsets. */
+      readonly kind: 'truncated'
+    }
+  | {
+      /** Records were deleted before they were read. */
+      readonly kind: 'overtaken'
+    }
+  | {
+      /** The reader was behind for longer than `delete.retention.ms`, and compaction has removed unread records. */
+      readonly kind: 'tombstonesLost'
+    }
+  | {
+      /** The topic has gained partitions. */
+      readonly kind: 'partitionsAdded'
+    }
+  | {
+      /** The position cannot be checked. */
+      readonly kind: 'unknown'
+      /**
+       * `missing`: the partition does not exist. `no-id`: the position has no topic id. `other-cluster`: it is from an
+       * unrelated cluster.
+       */
+      readonly reason: 'missing' | 'no-id' | 'other-cluster'
+    }
 
 /** The result of comparing a position with the cluster. */
 export type Verdict = Finding & {
+  /** The position that was checked. */
   readonly before: Position
   /**
    * The position from which a reader that accepts the verdict misses no more records. It has the log's current

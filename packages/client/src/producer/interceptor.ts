@@ -9,6 +9,11 @@ export interface ProducerInterceptor {
   onSettled?(
     record: RecordToSend<unknown, unknown>,
     topic: string,
-    outcome: ProducedRecord | { readonly error: unknown },
+    outcome:
+      | ProducedRecord
+      | {
+          /** Why the record was not written. */
+          readonly error: unknown
+        },
   ): void
 }

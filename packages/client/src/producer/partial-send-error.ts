@@ -4,6 +4,7 @@ import type { RecordOutcome } from './produced-record.ts'
 
 /** Thrown if only some records of a `send` were written. `outcomes` has one entry per record, in order. */
 export class PartialSendError extends ClientError {
+  /** The result of each record, in the order of the call. */
   readonly outcomes: readonly RecordOutcome[]
 
   constructor(outcomes: readonly RecordOutcome[], first: unknown) {

@@ -7,9 +7,13 @@ import type { PartitionQueue } from './batching/partition-queue.ts'
 
 /** The input of a custom partitioner. The key and value are already serialized. */
 export interface RecordToPlace {
+  /** The name of the topic. */
   readonly topic: string
+  /** The serialized key, or null. */
   readonly key: Uint8Array | string | null
+  /** The serialized value, or null. */
   readonly value: Uint8Array | string | null
+  /** The headers of the record, in their order. A name can occur several times. */
   readonly headers: readonly RecordHeader[]
   /** The number of partitions, which are numbered from 0. */
   readonly partitionCount: number

@@ -5,9 +5,17 @@ import { isTimestamp, listHeaders } from './queued-send.ts'
 
 /** A record for `client.produce`. Strings are written as UTF-8, and a `null` value is a tombstone. */
 export interface RecordToProduce {
+  /** The key. A string is written as UTF-8. Default: null. */
   readonly key?: Uint8Array | string | null
+  /** The value, or null for a tombstone. A string is written as UTF-8. */
   readonly value: Uint8Array | string | null
-  readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | string | null }[]
+  /** The headers of the record. Default: none. */
+  readonly headers?: readonly {
+    /** The name of the header. */
+    readonly key: string
+    /** The value of the header. */
+    readonly value: Uint8Array | string | null
+  }[]
   /** The timestamp in milliseconds since the Unix epoch. Defaults to now. */
   readonly timestampMs?: number
   /** Defaults to the murmur2 hash of the key, as in the Java producer. Records without a key share one partition. */

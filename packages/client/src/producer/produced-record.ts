@@ -1,5 +1,6 @@
 /** The partition and offset at which a record was written. */
 export interface ProducedRecord {
+  /** The number of the partition, counted from 0. */
   readonly partition: number
   /**
    * The record's offset. It is -1 with `acks=0`, and if an earlier attempt wrote the record and the broker does not
@@ -15,11 +16,20 @@ export interface ProducedRecord {
 
 /** Consecutive records of one send in one partition. */
 export interface ProducedBatch extends ProducedRecord {
+  /** The number of records. */
   readonly recordCount: number
   /** As in `ProducedRecord`, but -1 if there is none. */
   readonly appendTimeMs: number
+  /** The first offset of the partition, as the broker has reported it. */
   readonly logStartOffset: number
 }
 
 /** The result for one record of a send: its partition and offset, or its error. */
-export type RecordOutcome = ProducedRecord | { readonly partition: number; readonly error: unknown }
+export type RecordOutcome =
+  | ProducedRecord
+  | {
+      /** The number of the partition, counted from 0. */
+      readonly partition: number
+      /** Why the record was not written. */
+      readonly error: unknown
+    }

@@ -258,8 +258,11 @@ export class Producer {
     topic: string,
     records: readonly RecordToSend<Bytes, Bytes>[],
     options: SendOptions & {
+      /** Returns only the last result of each partition. */
       readonly isLastOnly?: boolean | undefined
+      /** The size in bytes up to which batches grow while their partition has unsent ones. */
       readonly backlogBatchBytes?: number | undefined
+      /** Makes consecutive records for one partition succeed or fail together. Every record must name its partition. */
       readonly isAtomic?: boolean | undefined
     } = {},
   ): Promise<ProducedBatch[]> {

@@ -14,7 +14,12 @@ export type HeaderValue = Uint8Array | string | null
 
 /** Headers as a list, which may repeat a key, or as an object or a `Map`. */
 export type HeadersToSend =
-  | readonly { readonly key: string; readonly value: HeaderValue }[]
+  | readonly {
+      /** The name of the header. */
+      readonly key: string
+      /** The value of the header. */
+      readonly value: HeaderValue
+    }[]
   | { readonly [key: string]: HeaderValue }
   | ReadonlyMap<string, HeaderValue>
 

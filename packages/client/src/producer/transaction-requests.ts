@@ -15,9 +15,13 @@ import type { Identity } from './identity.ts'
 
 /** A consumer's identity in its group, with which the coordinator rejects offsets from stale members (KIP-447). */
 export interface TransactionGroup {
+  /** The id of the group. */
   readonly groupId: string
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId?: string
+  /** The generation of the group, which grows with each rebalance. */
   readonly generationId?: number
+  /** The `group.instance.id` of a static member. Other members have none. */
   readonly groupInstanceId?: string | null
   /**
    * Called if the coordinator rejects the generation. A member that kept its partitions through a cooperative rebalance
@@ -28,6 +32,7 @@ export interface TransactionGroup {
 
 /** A consumer, as `sendOffsets` needs it. */
 export interface GroupReader {
+  /** The reader's membership in its group, with which the broker rejects the offsets of a former owner. */
   readonly groupMember: TransactionGroup
   /** @internal Converts records to offsets, and throws for a partition that the consumer does not own. */
   resolveOffsets?(offsets: readonly OffsetToSend[]): OffsetToSend[]
@@ -40,10 +45,15 @@ export interface GroupReader {
  * one.
  */
 export interface OffsetToSend {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The offset of the next record to read. */
   readonly offset: number
+  /** The leader epoch of the last record that was read, with which a truncated log is detected. */
   readonly leaderEpoch?: number
+  /** A string that is stored with the offset, for the application's own use. */
   readonly metadata?: string | null
   /** If `timestampMs` is set, this object is treated as a consumed record, so its offset plus one is committed. */
   readonly timestampMs?: number

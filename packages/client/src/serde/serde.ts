@@ -2,7 +2,9 @@ import type { RecordHeader } from '@ottla/protocol/record'
 
 /** The topic and the part of the record that a serde is called for. A schema registry derives its subject from them. */
 export interface SerdeContext {
+  /** The name of the topic. */
   readonly topic: string
+  /** Whether the data is a record's key or its value. */
   readonly part: 'key' | 'value'
   /** Set by Streams if only the application itself reads the data, as in a repartition topic. */
   readonly isInternal?: boolean

@@ -71,7 +71,10 @@ export const jsonDefaults: DefaultsTables = {
  * ```
  */
 export function json<Input, Output = Input>(
-  options: Omit<JsonOptions, 'strict'> & { readonly schema: StandardSchema<Input, Output> },
+  options: Omit<JsonOptions, 'strict'> & {
+    /** A validator, such as a zod schema, that checks each value and determines its type. */
+    readonly schema: StandardSchema<Input, Output>
+  },
 ): ValidatedSerde<Input, Output>
 /** A serde for JSON. `T` is only a compile-time type: values are not validated against it. */
 export function json<T>(options?: JsonOptions): Serde<T>

@@ -10,14 +10,19 @@ import type { ValidatedSerde } from './validation/standard-schema.ts'
  * `_Input` likewise types the values of `send`, if a validator has defaults or transforms.
  */
 export interface Topic<K = Uint8Array, V = Uint8Array, _Name extends string = string, _Input = never> {
+  /** The name of the topic. */
   readonly name: string
+  /** The serde of the keys. */
   readonly key: Serde<K>
+  /** The serde of the values. */
   readonly value: Serde<V>
 }
 
 /** The serdes of a topic's keys and values. Each defaults to raw bytes. */
 export interface TopicSerdes<K, V> {
+  /** The serde of the keys. Default: `bytes()`. */
   readonly key?: Serde<K>
+  /** The serde of the values. Default: `bytes()`. */
   readonly value?: Serde<V>
 }
 
@@ -36,7 +41,12 @@ export interface TopicSerdes<K, V> {
  */
 export function topic<K = Uint8Array, V = Uint8Array, Name extends string = string, Input = V>(
   name: Name,
-  serdes: { readonly key?: Serde<K>; readonly value: ValidatedSerde<Input, V> },
+  serdes: {
+    /** The serde of the keys. Default: `bytes()`. */
+    readonly key?: Serde<K>
+    /** The serde of the values, with its validator. */
+    readonly value: ValidatedSerde<Input, V>
+  },
 ): Topic<K, V, Name, Input>
 /** Declares a typed topic whose producers and consumers have the same type of values. */
 export function topic<K = Uint8Array, V = Uint8Array, Name extends string = string>(

@@ -7,8 +7,11 @@ export type AcknowledgeType = keyof typeof acknowledgeTypes
 
 /** Consecutive offsets that are acknowledged in the same way. */
 export interface AcknowledgedRange {
+  /** The first offset of the range. */
   readonly firstOffset: number
+  /** The last offset of the range, inclusive. */
   readonly lastOffset: number
+  /** How the records were acknowledged. */
   readonly type: AcknowledgeType
   /**
    * The error to store with the records in the dead letter topic, if they are not delivered again after this
@@ -24,6 +27,7 @@ export type Details = Pick<AcknowledgedRange, 'failure' | 'isUncounted'>
 
 /** The broker's result for one partition's acknowledgements. */
 export interface AcknowledgementOutcome extends TopicPartition {
+  /** The offsets that this outcome is for. */
   readonly ranges: readonly AcknowledgedRange[]
   /** `undefined` if the broker has applied the acknowledgements. Otherwise the records may be delivered again. */
   readonly error: unknown

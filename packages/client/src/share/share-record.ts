@@ -40,13 +40,21 @@ const pastTense = { accept: 'accepted', release: 'released', reject: 'rejected' 
  * its acknowledgement: trying to throws a `ClientError`.
  */
 export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedRecord<K, V> {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The position of the record in its partition. */
   readonly offset: number
+  /** The timestamp of the record, in milliseconds since 1970. */
   readonly timestampMs: number
+  /** `create` if the producer has set the timestamp, and `append` if the broker has. */
   readonly timestampType: 'create' | 'append'
+  /** The key, or null if the record has none. */
   readonly key: K | null
+  /** The value, or null for a tombstone. */
   readonly value: V | null
+  /** The headers of the record, in their order. A name can occur several times. */
   readonly headers: readonly RecordHeader[]
   /** How many times the group has received this record, starting at 1. */
   readonly deliveryCount: number
@@ -109,8 +117,11 @@ export class ShareRecord<K = Uint8Array, V = Uint8Array> implements ConsumedReco
 
 /** Records of one partition that were acquired together, in offset order. Never empty. */
 export class ShareBatch<K = Uint8Array, V = Uint8Array> implements Iterable<ShareRecord<K, V>> {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The records, in the order of their delivery. */
   readonly records: readonly ShareRecord<K, V>[]
   readonly #verdicts: Verdicts
   readonly #start: number
@@ -125,6 +136,7 @@ export class ShareBatch<K = Uint8Array, V = Uint8Array> implements Iterable<Shar
     this.#end = start + records.length
   }
 
+  /** The number of records. */
   get recordCount(): number {
     return this.records.length
   }

@@ -33,9 +33,13 @@ export type ShareFailurePolicy =
 
 /** The record whose handler failed, or the first record of such a batch. */
 export interface FailedDelivery {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The position of the record in its partition. */
   readonly offset: number
+  /** How often the record has been delivered, including this time. */
   readonly deliveryCount: number
 }
 

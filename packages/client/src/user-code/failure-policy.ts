@@ -44,6 +44,7 @@ export interface FailurePolicy {
 
 /** A topic in which failed records wait for a retry. */
 export interface RetryTopic {
+  /** The name of the retry topic. */
   readonly topic: string
   /** How long a record waits in this topic before it is retried. */
   readonly delayMs: number

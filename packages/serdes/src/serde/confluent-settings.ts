@@ -10,7 +10,12 @@ export type ConfluentSettings = Readonly<Record<string, unknown>>
 
 /** The result of `serdeOptions`: `SerdeOptions` plus options specific to Protobuf and JSON Schema. */
 export interface ConfluentSerdeOptions extends SerdeOptions {
+  /**
+   * For Protobuf, the subject of an imported file such as `shop/money.proto`: its name (`Default`) or `shop.money`
+   * (`Qualified`).
+   */
   readonly importSubjects?: 'Default' | 'Qualified'
+  /** For JSON Schema, whether values are validated against the schema. */
   readonly isValidated?: boolean
 }
 

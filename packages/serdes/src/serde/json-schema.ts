@@ -38,9 +38,23 @@ export interface JsonSchemaOptions extends SchemaOptions {
 
 /** A schema from zod or another library that implements Standard JSON Schema. */
 export interface SchemaSource {
+  /** The property through which a library implements Standard Schema. */
   readonly '~standard': {
-    readonly types?: { readonly input: unknown } | undefined
-    readonly jsonSchema: { readonly input: (options: { readonly target: 'draft-07' }) => object }
+    /** Carries the schema's types for the compiler. It need not exist at run time. */
+    readonly types?:
+      | {
+          /** The type that the validator accepts. */
+          readonly input: unknown
+        }
+      | undefined
+    /** Converts the validator to JSON Schema. */
+    readonly jsonSchema: {
+      /** Returns the JSON Schema of the values that the validator accepts. */
+      readonly input: (options: {
+        /** The version of JSON Schema to return. */
+        readonly target: 'draft-07'
+      }) => object
+    }
   }
 }
 
@@ -63,13 +77,27 @@ type InputOf<S extends SchemaSource> = NonNullable<S['~standard']['types']>['inp
  * ```
  */
 export function jsonSchema<Input, Output>(
-  options: Omit<JsonSchemaOptions, 'schema'> & { readonly schema: StandardSchema<Input, Output> } & (
-      | { readonly usesValidator: true }
-      | { readonly defaults: 'safe-v1' | 'safe-v2'; readonly usesValidator?: true }
+  options: Omit<JsonSchemaOptions, 'schema'> & {
+    /** A validator, such as a zod schema, that checks each value and determines its type. */
+    readonly schema: StandardSchema<Input, Output>
+  } & (
+      | {
+          /** Runs the validator itself on each value, so that its defaults and transforms apply. */
+          readonly usesValidator: true
+        }
+      | {
+          /** The safe defaults, with which the validator itself runs on each value. */
+          readonly defaults: 'safe-v1' | 'safe-v2'
+          /** Runs the validator itself on each value, so that its defaults and transforms apply. */
+          readonly usesValidator?: true
+        }
     ),
 ): ValidatedSerde<Input, Output>
 export function jsonSchema<S extends SchemaSource>(
-  options: Omit<JsonSchemaOptions, 'schema'> & { readonly schema: S },
+  options: Omit<JsonSchemaOptions, 'schema'> & {
+    /** The schema of the values. */
+    readonly schema: S
+  },
 ): Serde<InputOf<S>>
 export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T>
 export function jsonSchema(given: JsonSchemaOptions): Serde<unknown> {

@@ -43,7 +43,10 @@ export interface ProtobufOptions extends SerdeOptions {
  * ```
  */
 export function protobuf<Desc extends DescMessage>(
-  options: ProtobufOptions & { readonly schema: Desc | readonly Desc[] },
+  options: ProtobufOptions & {
+    /** The generated descriptor of the message, or a list if the topic has several types of message. */
+    readonly schema: Desc | readonly Desc[]
+  },
 ): Serde<MessageShape<Desc>>
 export function protobuf<T = Message>(options: ProtobufOptions): Serde<T>
 export function protobuf(given: ProtobufOptions): Serde<unknown> {

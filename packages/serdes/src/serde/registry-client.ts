@@ -8,7 +8,9 @@ import { Lookups } from './lookups.ts'
 export interface RegistryClientOptions {
   /** The URLs of the registry's nodes, such as `http://127.0.0.1:8081`. If one does not respond, the next is tried. */
   readonly urls: string | readonly string[]
+  /** The user name for HTTP Basic authentication. */
   readonly username?: string
+  /** The password for HTTP Basic authentication. */
   readonly password?: string
   /** A bearer token, or a function that returns one for each request. It replaces `username` and `password`. */
   readonly token?: string | (() => string | Promise<string>)
@@ -24,11 +26,13 @@ export interface RegistryClientOptions {
   readonly retries?: number
   /** The first retry backoff. It grows up to `retryPauseMaxMs`. Defaults: 1 and 20 seconds. */
   readonly retryPauseMs?: number
+  /** The longest retry backoff, in milliseconds. Default: 20,000. */
   readonly retryPauseMaxMs?: number
   /** How long a failed lookup is cached before it is retried. Default: 1 second. */
   readonly failureTtlMs?: number
   /** How long a "not found" response is cached. The default is `failureTtlMs`. */
   readonly missingTtlMs?: number
+  /** The source of the time and of timers. A simulation can replace it. */
   readonly clock?: Clock
   /** Sends the requests in place of the built-in HTTP client, for example to a registry in the same process. */
   readonly transport?: Pick<HttpForwarder, 'forward' | 'close'>
@@ -36,16 +40,21 @@ export interface RegistryClientOptions {
 
 /** A reference to a registered schema. `name` is how the referring schema names it: a type, an import or a URI. */
 export interface SchemaReference {
+  /** The name under which the schema refers to the other one: a type's name, an import path or a URL. */
   readonly name: string
+  /** The subject of the other schema. */
   readonly subject: string
+  /** The version of the other schema in that subject. */
   readonly version: number
 }
 
 /** A schema's text with its type and references. */
 export interface SchemaText {
+  /** The text of the schema. */
   readonly schema: string
   /** `AVRO` (the default), `PROTOBUF` or `JSON`. */
   readonly schemaType?: string
+  /** The other schemas that it refers to. */
   readonly references?: readonly SchemaReference[]
 }
 
@@ -53,13 +62,17 @@ export interface SchemaText {
 export interface StoredSchema extends SchemaText {
   /** The schema's GUID, which is the same in every registry. */
   readonly guid?: string
+  /** The version of the schema in its subject. */
   readonly version?: number
+  /** The tags and properties that are stored with the schema. */
   readonly metadata?: Metadata
+  /** The rules that are stored with the schema. */
   readonly ruleSet?: RuleSet
 }
 
 /** A schema with its id in the registry. */
 export interface RegisteredSchema extends StoredSchema {
+  /** The id of the schema, which each serialized record carries. */
   readonly id: number
 }
 
@@ -74,8 +87,11 @@ export interface NormalizeOptions {
 }
 
 export interface TopicPart {
+  /** The name of the topic. */
   readonly topic: string
+  /** Whether the data is a record's key or its value. */
   readonly part: 'key' | 'value'
+  /** The id of the Kafka cluster that has the topic. */
   readonly kafkaClusterId?: string
 }
 
@@ -132,7 +148,9 @@ const mediaType = 'application/vnd.schemaregistry.v1+json'
  * ```
  */
 export class RegistryClient {
+  /** The source of the time and of timers. A simulation can replace it. */
   readonly clock: Clock
+  /** Returns how long a lookup that has failed with this error is cached, in milliseconds. */
   readonly failureTtlMs: (error: unknown) => number
   readonly #options: RegistryClientOptions
   readonly #nodes: readonly URL[]

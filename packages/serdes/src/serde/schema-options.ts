@@ -8,6 +8,7 @@ import type { SubjectOptions } from './subject-names.ts'
 
 /** Options common to the Avro, Protobuf and JSON Schema serdes. */
 export interface SerdeOptions extends SubjectOptions {
+  /** The client of the schema registry. */
   readonly registry: RegistryClient
   /** The table of default values. With a safe one, no value is changed without an error. An explicit option wins. */
   readonly defaults?: 'compatible' | 'safe-v1' | 'safe-v2' | undefined

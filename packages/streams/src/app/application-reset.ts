@@ -20,6 +20,7 @@ export interface ResetOptions {
 
 /** Options of `resetApplication`. */
 export interface ApplicationResetOptions extends ResetOptions {
+  /** The id of the application. */
   readonly applicationId: string
   /** Names the internal and input topics exactly. Without it they are inferred from topic names and committed offsets. */
   readonly topology?: Topology | undefined
@@ -29,13 +30,18 @@ export interface ApplicationResetOptions extends ResetOptions {
 
 /** The topics that a reset has deleted and the offsets that it has set, or would with `dryRun`. */
 export interface ResetResult {
+  /** The internal topics that the reset deletes. */
   readonly deletedTopics: readonly string[]
   /**
    * Topics that were not deleted: they are named like this application's internal topics, but belong to another group
    * whose id starts with this application's id.
    */
   readonly keptTopics: readonly string[]
-  readonly offsets: readonly (TopicPartition & { readonly offset: number })[]
+  /** The offsets that the reset sets for the input topics. */
+  readonly offsets: readonly (TopicPartition & {
+    /** The offset at which the application will start. */
+    readonly offset: number
+  })[]
   /** False if the application has never run, or was removed before. */
   readonly hadGroup: boolean
 }

@@ -78,6 +78,7 @@ export class KafkaStreams extends Queryable {
     this.#view = this.#makeView()
   }
 
+  /** The state of this instance, such as `running` or `rebalancing`. */
   get state(): StreamsState {
     return this.#lifecycle.state
   }
@@ -87,6 +88,7 @@ export class KafkaStreams extends Queryable {
     return this.#lifecycle.failure?.error
   }
 
+  /** Whether processing has been stopped with `pause`. */
   get isPaused(): boolean {
     return this.#isPaused
   }

@@ -19,12 +19,17 @@ export type ThreadFailureResponse = 'replace-thread' | 'shutdown-client' | 'shut
 export interface RestoreEvent {
   /** The phase. `suspended` means that the task has moved away or changed its role. A standby never reaches `end`. */
   readonly kind: 'start' | 'batch' | 'end' | 'suspended'
+  /** The id of the task, such as `0_2` for partition 2 of subtopology 0. */
   readonly taskId: string
+  /** The name of the store. */
   readonly store: string
+  /** The changelog topic of the store. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
   /** The next offset to read. */
   readonly offset: number
+  /** The end offset of the changelog. */
   readonly endOffset: number
   /** The number of records restored since `start`. */
   readonly restoredCount: number
@@ -32,6 +37,7 @@ export interface RestoreEvent {
 
 /** Callbacks for the state changes, failures and restoration of an instance. */
 export interface StreamsListeners {
+  /** Called when the state of the instance changes. */
   readonly onStateChange?: (state: StreamsState, before: StreamsState) => void
   /** Chooses the reaction to a failed thread. By default, this instance stops. */
   readonly onFailure?: (error: unknown) => ThreadFailureResponse

@@ -6,10 +6,14 @@ import { fail, logAndContinue } from '../runtime/settings.ts'
 import type { AppSettings, StreamsOptions } from './settings.ts'
 
 /** The `onFailure` of a consumer's `run`, without retry topics, in which a record would lose its order. */
-export type StreamsFailurePolicy = Omit<FailurePolicy, 'retryTopics'> & { readonly retryTopics?: never }
+export type StreamsFailurePolicy = Omit<FailurePolicy, 'retryTopics'> & {
+  /** Streams has no retry topics. */
+  readonly retryTopics?: never
+}
 
 /** The HTTP server of `run`. It has the probes, the metrics and the listed stores. */
 export interface HttpOptions extends Omit<QueryServerOptions, 'stores' | 'monitoring' | 'listener'> {
+  /** The port to listen on. */
   readonly port: number
   /** The address to listen on. Default: `127.0.0.1`. In a container, use `0.0.0.0` or `::`. */
   readonly host?: string | undefined
@@ -21,6 +25,7 @@ export interface HttpOptions extends Omit<QueryServerOptions, 'stores' | 'monito
 export interface RunOptions {
   /** With a `deadLetterTopic`, bad and late records go there, unless the application has its own handlers or topic for them. */
   readonly onFailure?: StreamsFailurePolicy | undefined
+  /** Serves the probes, the metrics and the listed stores over HTTP. */
   readonly http?: HttpOptions | undefined
   /** The signals at which the application closes. Default: `SIGINT` and `SIGTERM`. */
   readonly closeOn?: readonly `SIG${string}`[] | undefined

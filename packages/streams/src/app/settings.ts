@@ -18,9 +18,9 @@ import type { StreamsSettingOptions } from '../generated/options.ts'
 import { NO_COMMITTED_READS } from '../query/state-query.ts'
 import type { HostInfo } from '../runtime/instance-view.ts'
 import { defaultTaskSettings, optionalTaskSettings, type TaskSettings } from '../runtime/settings.ts'
+import { settingTable, streamsDefaults } from '../setting-table.ts'
 import type { Topology } from '../topology/topology.ts'
 import { listenerNames } from './listeners.ts'
-import { settingTable, streamsDefaults } from '../setting-table.ts'
 
 /** The place of an application in a chain of applications. See docs/internals/watermarks.md. */
 export interface Pipeline {
@@ -28,7 +28,15 @@ export interface Pipeline {
    * The applications that write each input topic, and those that write their inputs in turn. They must not form a cycle.
    * A topic whose writers have ended has an empty list.
    */
-  readonly writers: ReadonlyMap<string, readonly { readonly applicationId: string; readonly topology: Topology }[]>
+  readonly writers: ReadonlyMap<
+    string,
+    readonly {
+      /** The id of the application. */
+      readonly applicationId: string
+      /** The topology of that application. */
+      readonly topology: Topology
+    }[]
+  >
   /** True if a window of a later application waits for the results that this one holds. */
   readonly isAwaited: boolean
   /** True if records may get other timestamps between the sources of the earlier applications and this one. */
@@ -37,7 +45,14 @@ export interface Pipeline {
 
 /** Returns the partition in which a key belongs, or undefined if it may be in any. */
 export type KeyPlacement = (
-  record: { readonly topic: string; readonly key: unknown; readonly keyBytes: Uint8Array },
+  record: {
+    /** The name of the topic. */
+    readonly topic: string
+    /** The deserialized key. */
+    readonly key: unknown
+    /** The key as the producer has written it. */
+    readonly keyBytes: Uint8Array
+  },
   partitionCount: number,
 ) => number | undefined
 
@@ -47,12 +62,15 @@ export interface StreamsOptions
     StreamsSettingOptions {
   /** The id of the application: its group id, and the prefix of its internal topics. */
   readonly applicationId: string
+  /** One or more brokers of the cluster as `host:port`, in an array or separated by commas. */
   readonly bootstrapServers?: ClientOptions['bootstrapServers']
   /** More options for `connect`, such as TLS, SASL and a logger. */
   readonly connection?: ClientOptions
   /** An existing client to use instead of `bootstrapServers`. It is not closed with the application. */
   readonly client?: Client
+  /** Options for the application's consumers. */
   readonly consumer?: ConsumerOptions
+  /** Options for the application's producers. */
   readonly producer?: ProducerOptions
   /** Topic settings for all internal topics. A store's own settings take precedence. */
   readonly topicConfig?: Readonly<Record<string, string>>

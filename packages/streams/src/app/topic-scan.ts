@@ -6,6 +6,7 @@ import { Wakeup } from './wakeup.ts'
 
 /** The topic that a `TopicScan` reads, and its bounds. All bounds apply together. */
 export interface TopicScanOptions {
+  /** The name of the topic. */
   readonly topic: string
   /**
    * The partitions to read. The default is all partitions. With `follows`, that includes the partitions that are added

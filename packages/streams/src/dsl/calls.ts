@@ -20,6 +20,7 @@ export interface Called<K, V, R> {
   readonly value?: Serde<R> | undefined
   /** The serdes of the internal topic, if the stream does not have them. */
   readonly key?: Serde<K> | undefined
+  /** The serde of the values in the internal topic, if the stream does not have one. */
   readonly input?: Serde<V> | undefined
 }
 

@@ -8,6 +8,7 @@ import type { OffsetReset, StreamPartitioner, TimestampExtractor } from '../topo
  * topics.
  */
 export interface Named {
+  /** The name of the step in the topology and in metrics. Default: a generated name with a number. */
   readonly name?: string | undefined
 }
 
@@ -16,7 +17,9 @@ export interface Named {
  * default.
  */
 export interface Serdes<K, V> {
+  /** The serde of the keys, if the input does not have one or the step changes them. */
   readonly key?: Serde<K> | undefined
+  /** The serde of the values, if the input does not have one or the step changes them. */
   readonly value?: Serde<V> | undefined
 }
 
@@ -24,11 +27,13 @@ export interface Serdes<K, V> {
 export interface Consumed<K, V> extends Named, Serdes<K, V> {
   /** Where to start if there are no committed offsets. The default is the `auto.offset.reset` setting. */
   readonly reset?: OffsetReset | undefined
+  /** Returns a record's event time. Default: the application's `defaultTimestampExtractor`. */
   readonly timestamps?: TimestampExtractor<K, V> | undefined
 }
 
 /** Options for writing to a topic. `partitioner` overrides the producer's choice of partition. */
 export interface Produced<K, V> extends Named, Serdes<K, V> {
+  /** Chooses the partition of each record. Default: the murmur2 hash of the key, as in Java. */
   readonly partitioner?: StreamPartitioner<K, V> | undefined
 }
 

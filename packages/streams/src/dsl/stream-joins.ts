@@ -14,8 +14,11 @@ import { partitionedForJoin, type StreamPart } from './stream-part.ts'
 
 /** Options for a stream-stream join, whose window stores keep the records of both sides. */
 export interface StreamJoined<K, L, R> extends Named {
+  /** The serde of the keys, if the input does not have one or the step changes them. */
   readonly key?: Serde<K> | undefined
+  /** The serde of this stream's values, if the stream does not have one. */
   readonly value?: Serde<L> | undefined
+  /** The serde of the other stream's values, if that stream does not have one. */
   readonly otherValue?: Serde<R> | undefined
   /** The base name of the join's stores and their changelogs. */
   readonly store?: string | undefined
@@ -24,8 +27,11 @@ export interface StreamJoined<K, L, R> extends Named {
    * the right one.
    */
   readonly thisStore?: string | undefined
+  /** The name of the store for the other stream's records. */
   readonly otherStore?: string | undefined
+  /** Keeps the state in memory, and restores it from the changelog at each start. Default: false. */
   readonly isInMemory?: boolean | undefined
+  /** The topic settings of the changelogs, or false for no changelogs. Default: true. */
   readonly logging?: boolean | Readonly<Record<string, string>> | undefined
 }
 

@@ -23,6 +23,7 @@ export interface BuilderOptions {
    * `none`.
    */
   readonly optimization?: 'none' | 'all' | readonly Optimization[]
+  /** The defaults for all stores of the DSL. */
   readonly stores?: StoreDefaults
   /**
    * Makes `build` reject stores and internal topics with generated names, which change when a node is added before
@@ -94,11 +95,17 @@ export class StreamsBuilder {
    */
   stream<K, V>(
     topics: TopicsToRead<K, V>,
-    options: Consumed<K, V> & { readonly tombstones: 'keep' },
+    options: Consumed<K, V> & {
+      /** Passes records whose value is null, and adds null to the type of the values. */
+      readonly tombstones: 'keep'
+    },
   ): KStream<K, V | null>
   stream<K, V>(
     topics: TopicsToRead<K, V>,
-    options: Consumed<K, V> & { readonly tombstones: 'skip' },
+    options: Consumed<K, V> & {
+      /** Drops records whose value is null. */
+      readonly tombstones: 'skip'
+    },
   ): KStream<K, NonNullable<V>>
   stream<K, V>(topics: TopicsToRead<K, V>, options?: Consumed<K, V>): KStream<K, V>
   stream<K, V>(topics: TopicsToRead<K, V>, options: Consumed<K, V> & { tombstones?: 'keep' | 'skip' } = {}): unknown {

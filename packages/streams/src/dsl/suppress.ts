@@ -15,7 +15,9 @@ export interface Suppressed extends Named {
    * time.
    */
   readonly until: 'windowCloses' | Duration
+  /** The largest number of keys in the buffer. `whenFull` says what happens beyond it. Default: no limit. */
   readonly maxRecords?: number | undefined
+  /** The largest size of the buffer, in bytes. `whenFull` says what happens beyond it. Default: no limit. */
   readonly maxBytes?: number | undefined
   /**
    * What happens when the buffer is full. `emitEarly`, the default with a duration, emits the oldest updates.

@@ -17,7 +17,9 @@ import type { GlobalTablePart, TablePart } from './table-part.ts'
 
 /** Options for a stream-table join. */
 export interface Joined<K, V> extends Named {
+  /** The serde of the keys, if the input does not have one or the step changes them. */
   readonly key?: Serde<K> | undefined
+  /** The serde of this stream's values, if the stream does not have one. */
   readonly value?: Serde<V> | undefined
   /** How long stream records are buffered to wait for late table updates. The table must have a `history`. */
   readonly grace?: Duration | undefined

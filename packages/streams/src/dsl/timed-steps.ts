@@ -24,7 +24,9 @@ export interface TimedStepOptions<K, V> {
   readonly store: string
   /** The serdes, if the stream does not have them. */
   readonly key?: Serde<K> | undefined
+  /** The serde of this stream's values, if the stream does not have one. */
   readonly value?: Serde<V> | undefined
+  /** Keeps the state in memory, and restores it from the changelog at each start. Default: false. */
   readonly isInMemory?: boolean | undefined
 }
 

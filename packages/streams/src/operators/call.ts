@@ -4,7 +4,9 @@ import type { Processor } from '../processor.ts'
 
 /** One record of a batch of calls. */
 export interface CallInput<K, V> {
+  /** The key of the record. */
   readonly key: K
+  /** The value of the record. */
   readonly value: V
 }
 

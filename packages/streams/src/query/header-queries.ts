@@ -14,6 +14,7 @@ import {
 
 /** An entry of a store with its key, timestamp and headers. */
 export interface ReadOnlyRecord<K, V> extends ValueTimestampHeaders<V> {
+  /** The key of the record. */
   readonly key: K
 }
 
@@ -51,7 +52,11 @@ export function timestampedWindowKeyWithHeadersQuery<K, V>(
 
 /** Like `windowRangeQuery`, for a store with headers. The timestamp of a session is its end. */
 export function timestampedWindowRangeWithHeadersQuery<K, V>(
-  range?: TimeRange & KeyRange<K> & { readonly key?: K },
+  range?: TimeRange &
+    KeyRange<K> & {
+      /** The only key to read, in place of `lower` and `upper`. */
+      readonly key?: K
+    },
 ): Query<Iterable<ReadOnlyRecord<Windowed<K>, V>>> {
   return withHeaders('TimestampedWindowRangeWithHeadersQuery', windowRangeQuery(range), function* (entries, store) {
     for (const [key, entry] of entries) {

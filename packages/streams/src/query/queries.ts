@@ -11,6 +11,7 @@ import { type Entries, entryReader, readEntries } from './entries.ts'
 
 /** A query for `KafkaStreams.query`, which runs on each partition of a store. Applications may write their own. */
 export interface Query<R> {
+  /** The name of the kind of query, for error messages. */
   readonly type: string
   /** Runs the query on one partition of a store. Returns undefined if the store does not support it. */
   run(store: StateStore): R | undefined
@@ -30,15 +31,21 @@ export interface KeyQueryOptions {
  * bytes.
  */
 export interface KeyRange<K> {
+  /** The first key of the range, inclusive. Without it, the range begins at the first key. */
   readonly lower?: K | undefined
+  /** The last key of the range, inclusive. Without it, the range ends at the last key. */
   readonly upper?: K | undefined
+  /** The order of the results within each partition. Default: ascending. */
   readonly order?: ResultOrder | undefined
 }
 
 /** A range of timestamps. Both bounds are inclusive, and an omitted bound is open. */
 export interface TimeRange {
+  /** The start of the range, inclusive, in milliseconds since 1970. */
   readonly fromMs?: number | undefined
+  /** The end of the range, inclusive, in milliseconds since 1970. */
   readonly toMs?: number | undefined
+  /** The order of the results within each partition. Default: ascending. */
   readonly order?: ResultOrder | undefined
 }
 
@@ -87,7 +94,11 @@ export function windowKeyQuery<K, E>(key: K, options: TimeRange = {}): Query<Ent
  * keys.
  */
 export function windowRangeQuery<K, E>(
-  range: TimeRange & KeyRange<K> & { readonly key?: K } = {},
+  range: TimeRange &
+    KeyRange<K> & {
+      /** The only key to read, in place of `lower` and `upper`. */
+      readonly key?: K
+    } = {},
 ): Query<Entries<Windowed<K>, E>> {
   checkOptions(range)
   const { key = null, lower = key, upper = key, fromMs = 0, toMs = LATEST, order } = range
@@ -104,7 +115,10 @@ export function windowRangeQuery<K, E>(
 /** Queries the latest version of a key in a versioned store, or the version that was valid at `asOf`. */
 export function versionedKeyQuery<K, V>(
   key: K,
-  options: { readonly asOf?: number | undefined } = {},
+  options: {
+    /** Returns the version that was valid at this time, in milliseconds since 1970. Default: the latest version. */
+    readonly asOf?: number | undefined
+  } = {},
 ): Query<VersionedRecord<V> | null> {
   checkOptions(options)
   const { asOf } = options

@@ -13,7 +13,9 @@ export type QueryErrorReason = 'unknown-store' | 'wrong-type' | 'stopped' | 'not
 
 /** Thrown if a store cannot be queried. Corresponds to Kafka's `InvalidStateStoreException` and its subclasses. */
 export class QueryError extends StreamsError {
+  /** Why the query has failed. */
   readonly reason: QueryErrorReason
+  /** Whether the same query can succeed later, for example after a rebalance. */
   readonly isRetriable: boolean
 
   constructor(reason: QueryErrorReason, message: string) {

@@ -7,6 +7,7 @@ import { hostsOf, partitionsOf } from './streams-metadata.ts'
 
 /** The partitions of a store that a query reads, and the copies that it accepts. */
 export interface RouteRequest {
+  /** The name of the store. */
   readonly store: string
   /** The partitions to read. The default is all partitions of the application. */
   readonly partitions?: readonly number[] | undefined
@@ -18,6 +19,7 @@ export interface RouteRequest {
 export interface QueryRoute {
   /** The instance's `applicationServer`, or undefined for this instance. */
   readonly host: HostInfo | undefined
+  /** The partitions to read on that instance. */
   readonly partitions: readonly number[]
 }
 

@@ -20,13 +20,18 @@ export interface QueryableStoreType<View> {
  * The built-in store types for `KafkaStreams.store`. A scan returns one partition after another, each in its own order.
  */
 export const QueryableStoreTypes = {
+  /** Selects a key-value store, and returns its values. */
   keyValueStore: <K, V>(): QueryableStoreType<ReadOnlyKeyValueStore<K, V>> =>
     storeType('keyValue', false, keyValueView<K, V>),
+  /** Selects a key-value store, and returns its values with their timestamps. */
   timestampedKeyValueStore: <K, V>(): QueryableStoreType<ReadOnlyKeyValueStore<K, ValueAndTimestamp<V>>> =>
     storeType('keyValue', true, keyValueView<K, ValueAndTimestamp<V>>),
+  /** Selects a window store, and returns its values. */
   windowStore: <K, V>(): QueryableStoreType<ReadOnlyWindowStore<K, V>> => storeType('window', false, windowView<K, V>),
+  /** Selects a window store, and returns its values with their timestamps. */
   timestampedWindowStore: <K, V>(): QueryableStoreType<ReadOnlyWindowStore<K, ValueAndTimestamp<V>>> =>
     storeType('window', true, windowView<K, ValueAndTimestamp<V>>),
+  /** Selects a session store. */
   sessionStore: <K, V>(): QueryableStoreType<ReadOnlySessionStore<K, V>> =>
     storeType('session', false, sessionView<K, V>),
 }

@@ -15,7 +15,9 @@ export type Position = readonly RecordMetadata[]
 
 /** A query and the store and partitions to run it on. */
 export interface StateQueryRequest<R> {
+  /** The name of the store. */
   readonly store: string
+  /** The query, from a function such as `keyQuery`. */
   readonly query: Query<R>
   /** The partitions to query. The default is all partitions on this instance. */
   readonly partitions?: readonly number[] | undefined
@@ -31,8 +33,11 @@ export type FailureReason =
 
 /** The result of a query that succeeded on one partition. */
 export interface QuerySuccess<R> {
+  /** True, because the partition has answered. */
   readonly isSuccess: true
+  /** The answer of this partition. */
   readonly result: R
+  /** The input offsets that the store had reached. */
   readonly position: Position
   /** The task and role of the store copy that produced the result. */
   readonly executionInfo: Pick<LocalStore, 'taskId' | 'role'>
@@ -40,9 +45,13 @@ export interface QuerySuccess<R> {
 
 /** The result of a query that failed on one partition. */
 export interface QueryFailure {
+  /** False, because the partition could not answer. */
   readonly isSuccess: false
+  /** Why the query has failed. */
   readonly failureReason: FailureReason
+  /** A description of the failure. */
   readonly failureMessage: string
+  /** The error that the store has thrown, if any. */
   readonly cause?: unknown
 }
 
@@ -60,6 +69,7 @@ export class StateQueryResult<R> {
     this.partitionResults = partitionResults
   }
 
+  /** The result of a global store, which has no partitions. */
   get globalResult(): QueryResult<R> | undefined {
     return this.partitionResults.get(GLOBAL_PARTITION)
   }

@@ -13,10 +13,15 @@ type TopicPartitions = HostPartitions['active']
 
 /** The stores and partitions that one instance hosts. Only instances with an `applicationServer` are listed. */
 export interface StreamsMetadata {
+  /** The `application.server` of the instance. */
   readonly hostInfo: HostInfo
+  /** The stores of its active tasks. */
   readonly stateStoreNames: readonly string[]
+  /** The input partitions of its active tasks. */
   readonly topicPartitions: TopicPartitions
+  /** The stores of its standby tasks. */
   readonly standbyStateStoreNames: readonly string[]
+  /** The input partitions of its standby tasks. */
   readonly standbyTopicPartitions: TopicPartitions
 }
 
@@ -27,6 +32,7 @@ export interface KeyQueryMetadata {
    * `applicationServer`.
    */
   readonly activeHost: HostInfo | undefined
+  /** The instances that have a standby copy of the key. */
   readonly standbyHosts: readonly HostInfo[]
   /** The key's partition, or -1 for a global store. */
   readonly partition: number
@@ -34,7 +40,9 @@ export interface KeyQueryMetadata {
 
 /** How the input topic of a store is partitioned. The default is murmur2 over the bytes from the store's key serde. */
 export interface KeyPartitioning<K> {
+  /** The serde with which the input topic's keys are written. */
   readonly serde?: Serde<K> | undefined
+  /** Returns the partition of a key, if the input topic is not partitioned by the default hash. */
   readonly partitioner?: ((key: K, partitionCount: number, headers: readonly RecordHeader[]) => number) | undefined
   /** The headers of the key's records, if the serde or the partitioner reads them. */
   readonly headers?: readonly RecordHeader[] | undefined

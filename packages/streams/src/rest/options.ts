@@ -26,7 +26,9 @@ export interface QueryServerOptions {
    */
   readonly authorize?:
     | ((request: {
+        /** The name of the store. */
         readonly store: string | undefined
+        /** The headers of the HTTP request. */
         readonly headers: IncomingHttpHeaders
       }) => MaybePromise<boolean>)
     | undefined

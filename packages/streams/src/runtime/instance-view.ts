@@ -3,13 +3,16 @@ import type { Topology } from '../topology/topology.ts'
 
 /** The `application.server` of an instance. */
 export interface HostInfo {
+  /** The host of the instance's `application.server`. */
   readonly host: string
+  /** The port of the instance's `application.server`. */
   readonly port: number
 }
 
 /** One partition of a store on this instance. A rebalance may close it, so look it up again after each `await`. */
 export interface LocalStore {
   readonly store: StateStore
+  /** The id of the task, such as `0_2` for partition 2 of subtopology 0. */
   readonly taskId: string
   /** The partition number, or -1 for a global store. */
   readonly partition: number
@@ -23,7 +26,12 @@ export interface LocalStore {
 export interface HostPartitions {
   readonly host: HostInfo
   /** The input partitions of its active tasks. */
-  readonly active: readonly { readonly topic: string; readonly partition: number }[]
+  readonly active: readonly {
+    /** The name of the topic. */
+    readonly topic: string
+    /** The number of the partition, counted from 0. */
+    readonly partition: number
+  }[]
   /** The input partitions of its standby tasks. */
   readonly standby: readonly { readonly topic: string; readonly partition: number }[]
 }

@@ -7,17 +7,24 @@ export type FailureResponse = 'fail' | 'continue'
 
 /** Describes a failure to an exception handler. In a punctuation, the fields of the input record are undefined. */
 export interface FailedRecord {
+  /** The topic of the input record. */
   readonly topic: string | undefined
+  /** The partition of the input record. */
   readonly partition: number | undefined
+  /** The offset of the input record. */
   readonly offset: number | undefined
+  /** The timestamp of the record, in milliseconds since 1970. */
   readonly timestamp: number | undefined
+  /** The headers of the record, in their order. A name can occur several times. */
   readonly headers: readonly RecordHeader[]
   /**
    * The serialized key of the input record. Key and value are null for an update that `suppress` has restored from its
    * changelog.
    */
   readonly key: Uint8Array | null
+  /** The serialized value, or null for a tombstone. */
   readonly value: Uint8Array | null
+  /** The id of the task, such as `0_2` for partition 2 of subtopology 0. */
   readonly taskId: string
   /** The name of the topology node that failed. */
   readonly step: string
@@ -25,15 +32,21 @@ export interface FailedRecord {
 
 /** A dead letter record that an exception handler returns. */
 export interface DeadLetter {
+  /** The topic to which the dead letter is written. */
   readonly topic: string
+  /** The key. A string is written as UTF-8. Default: null. */
   readonly key?: Uint8Array | string | null | undefined
+  /** The value, or null for a tombstone. A string is written as UTF-8. */
   readonly value: Uint8Array | string | null
+  /** The headers of the record. Default: none. */
   readonly headers?: readonly RecordHeader[] | undefined
 }
 
 /** A handler's response with its own dead letters, which replace the default one for `deadLetterTopic`. */
 export interface FailureDecision {
+  /** Whether to continue with the next record, or to fail. */
   readonly response: FailureResponse
+  /** The records to write as dead letters. */
   readonly deadLetters: readonly DeadLetter[]
 }
 
@@ -44,12 +57,17 @@ export type FailureHandler = (failed: FailedRecord, error: unknown) => FailureRe
 export interface UntimelyRecord {
   /** `late` if its window had closed, and `ahead` if it is more than `maxTimestampAheadMs` in the future. */
   readonly reason: 'late' | 'ahead'
+  /** A description of why the record was skipped. */
   readonly message: string
+  /** The id of the task, such as `0_2` for partition 2 of subtopology 0. */
   readonly taskId: string
   /** The name of the topology node that skipped the record. Key and value are as that node received them. */
   readonly step: string
+  /** The key of the record. */
   readonly key: unknown
+  /** The value of the record. */
   readonly value: unknown
+  /** The timestamp of the record, in milliseconds since 1970. */
   readonly timestamp: number
 }
 
@@ -57,6 +75,7 @@ export interface UntimelyRecord {
 export interface TaskSettings {
   /** The total size of the record caches of all stores. 0 disables caching. Default: 10 MiB. */
   readonly cacheMaxBytes: number
+  /** Returns the event time of a record whose source has no `timestamps`. Default: `failOnInvalidTimestamp`. */
   readonly defaultTimestampExtractor: TimestampExtractor
   /** Called for input records that cannot be deserialized. Default: `fail`. */
   readonly deserializationExceptionHandler: FailureHandler
@@ -91,18 +110,31 @@ export interface TaskSettings {
   /** Called for each such record. If it returns a string, `lateRecordTopic` gets that value instead of the input record. */
   readonly untimelyRecordHandler?: ((record: UntimelyRecord) => string | undefined) | undefined
   /** Called for each record that a table, aggregate or join drops because its key or value is null. */
-  readonly droppedRecordHandler?: ((record: DroppedRecord & { readonly value: unknown }) => void) | undefined
+  readonly droppedRecordHandler?:
+    | ((
+        record: DroppedRecord & {
+          /** The value of the record. */
+          readonly value: unknown
+        },
+      ) => void)
+    | undefined
   /** How often, in wall-clock time, operators scan for closed windows and unmatched join records. Default: 1000. */
   readonly emitIntervalMs: number
 }
 
 /** A record that a step could not use. The position is that of the input record, unless a punctuation produced it. */
 export interface DroppedRecord {
+  /** The id of the task, such as `0_2` for partition 2 of subtopology 0. */
   readonly taskId: string
+  /** The name of the step that has dropped the record. */
   readonly step: string
+  /** Which part of the record was null. */
   readonly missing: 'key' | 'value'
+  /** The topic of the input record. */
   readonly topic: string | undefined
+  /** The partition of the input record. */
   readonly partition: number | undefined
+  /** The offset of the input record. */
   readonly offset: number | undefined
 }
 

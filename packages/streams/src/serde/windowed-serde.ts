@@ -9,6 +9,7 @@ import { Windowed } from '../windowed.ts'
 
 /** A serde for windowed keys. `inner` serializes the key alone, which determines the partition. */
 export interface WindowedSerde<K> extends Serde<Windowed<K>> {
+  /** The serde of the key inside the windowed key. */
   readonly inner: Serde<K>
 }
 

@@ -5,6 +5,7 @@ import type { StateStore } from './state-store.ts'
 
 /** The read methods of a key-value store. */
 export interface ReadOnlyKeyValueStore<K, E> {
+  /** The name of the store. */
   readonly name: string
   /** Returns the entry of a key, or null if there is none. */
   get(key: K): E | null

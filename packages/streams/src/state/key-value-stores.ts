@@ -18,7 +18,9 @@ import {
 
 /** Options common to all kinds of state store. */
 export interface StoreOptions<K, V> {
+  /** The serde of the keys. The defaults of `StreamsBuilder` do not apply. */
   readonly key: Serde<K>
+  /** The serde of the values. The defaults of `StreamsBuilder` do not apply. */
   readonly value: Serde<V>
   /** Keeps the entries only in memory, and restores them from the changelog at each start. Default: false. */
   readonly isInMemory?: boolean | undefined

@@ -7,15 +7,26 @@ import type { StoreUsage } from './store-usage.ts'
 
 /** The context of the current record, as stores and caches keep it. */
 export interface RecordContext {
+  /** The timestamp of the record, in milliseconds since 1970. */
   readonly timestamp: number
+  /** The headers of the record, in their order. A name can occur several times. */
   readonly headers: RecordHeader[]
+  /** The topic, partition and offset of the input record, or `undefined` if there is none. */
   readonly metadata: RecordMetadata | undefined
   /** A copy of the input record's key and value. It is made only if an exception handler or a dead letter may need it. */
-  readonly sourceBytes?: { readonly key: Uint8Array | null; readonly value: Uint8Array | null } | undefined
+  readonly sourceBytes?:
+    | {
+        /** The serialized key. */
+        readonly key: Uint8Array | null
+        /** The serialized value, or null for a tombstone. */
+        readonly value: Uint8Array | null
+      }
+    | undefined
 }
 
 /** The services that a task provides to its stores. */
 export interface StoreContext {
+  /** The record that is being processed. */
   readonly record: RecordContext
   /** Like `record`, but does not copy `sourceBytes`. For callers that do not keep the context. */
   readonly recordWithoutSource?: RecordContext
@@ -33,6 +44,7 @@ export interface StoreContext {
   readonly strictJson?: boolean
   /** True if a registry serde must reject a value that it would cut. */
   readonly strictSchemas?: boolean
+  /** Logs a warning. */
   warn?(message: string): void
   /** Runs `act` in the context of another record than the current one. */
   runFor(record: RecordContext, act: () => MaybePromise<void>): MaybePromise<void>
@@ -51,16 +63,21 @@ export function valueContextOf(topic: string, context: StoreContext | undefined)
 
 /** A serialized record of a store's changelog. A null value is a deletion. */
 export interface ChangelogRecord {
+  /** The serialized key. */
   readonly key: Uint8Array
+  /** The serialized value, or null for a tombstone. */
   readonly value: Uint8Array | null
   /** The record's timestamp. If undefined, the producer uses the current time. */
   readonly timestamp: number | undefined
+  /** The headers of the record, in their order. A name can occur several times. */
   readonly headers: RecordHeader[]
 }
 
 /** The limit and current size of a task's record caches. */
 export interface CacheRoom {
+  /** The size that the caches may have together, in bytes. */
   readonly maxBytes: number
+  /** Their current size, in bytes. */
   usedBytes: number
   /** The size of the table entries that are kept for joins, to which `maxBytes` applies separately. */
   lookupBytes?: number
@@ -68,7 +85,9 @@ export interface CacheRoom {
 
 /** The lifecycle methods of every state store. Implement it to write a custom store. */
 export interface StateStore {
+  /** The name of the store. */
   readonly name: string
+  /** Whether the store keeps its data on disk. */
   readonly isPersistent: boolean
   /** Called once, before the store is restored or used. */
   init(context: StoreContext): void
@@ -86,7 +105,9 @@ export interface StateStore {
 
 /** A write to a store. `key` is a `Windowed` in window and session stores, and `entry` is null for a deletion. */
 export interface StoreWrite {
+  /** The key that was written. */
   readonly key: unknown
+  /** The new entry, or null for a deletion. */
   readonly entry: unknown
 }
 

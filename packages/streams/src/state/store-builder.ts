@@ -5,6 +5,7 @@ import type { StateStore } from './state-store.ts'
 
 /** The settings with which a store's changelog topic is created. */
 export interface ChangelogSpec {
+  /** The `cleanup.policy` of the changelog. */
   readonly cleanupPolicy: 'compact' | 'delete' | 'compact,delete'
   /** The retention of a window or session store. */
   readonly retentionMs?: number
@@ -15,8 +16,11 @@ export interface ChangelogSpec {
 }
 
 export interface QueryableSpec {
+  /** The kind of store, which determines the queries that it answers. */
   readonly kind: 'keyValue' | 'window' | 'session' | 'versioned'
+  /** Whether its entries have timestamps. */
   readonly hasTimestamps: boolean
+  /** The serde of the keys. */
   readonly key: Serde<unknown>
 }
 
@@ -32,6 +36,7 @@ export interface StoreHost {
 
 /** Describes a state store, and creates one instance for each task that uses it. */
 export interface StoreBuilder<S extends StateStore = StateStore> {
+  /** The name of the store. */
   readonly name: string
   /** The changelog settings, or undefined if the store has no changelog. */
   readonly changelog: ChangelogSpec | undefined

@@ -10,11 +10,19 @@ export interface StoreUsage {
   readonly scope: string
   /** The call counts, by Kafka's name for the operation. */
   readonly calls: Readonly<Record<string, number>>
+  /** The sampled durations of the calls, by Kafka's name for the operation. */
   readonly timings?: Readonly<Record<string, Timing>>
   /** Current values by the name of their metric. */
   readonly gauges: Readonly<Record<string, number>>
   /** Current values by name. Their metrics report the recent average and maximum of each value. */
   readonly samples?: Readonly<Record<string, number>>
   /** The number of key lookups and cache hits. Undefined for a store without a cache. */
-  readonly cache?: { readonly readCount: number; readonly hitCount: number } | undefined
+  readonly cache?:
+    | {
+        /** The number of reads. */
+        readonly readCount: number
+        /** The number of reads that the cache has answered. */
+        readonly hitCount: number
+      }
+    | undefined
 }

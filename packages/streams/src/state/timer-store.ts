@@ -17,6 +17,7 @@ import { TIME_SIZE, timeAt, timeBytes } from './time-key.ts'
 export interface Timer<K, V> {
   /** The name of its store. */
   readonly store: string
+  /** The key that the timer belongs to. */
   readonly key: K
   /** The time at which it is due. */
   readonly atMs: number

@@ -9,18 +9,23 @@ import { readStoredHeaders, writeStoredHeaders } from './stored-headers.ts'
 
 /** A value with its timestamp. */
 export interface ValueAndTimestamp<V> {
+  /** The stored value. */
   readonly value: V
+  /** The timestamp of the entry, in milliseconds since 1970. */
   readonly timestamp: number
 }
 
 /** A value with its timestamp and headers. */
 export interface ValueTimestampHeaders<V> extends ValueAndTimestamp<V> {
+  /** The headers that are stored with the entry. */
   readonly headers: readonly RecordHeader[]
 }
 
 /** The value of a session with its headers. */
 export interface AggregationWithHeaders<V> {
+  /** The stored value. */
   readonly aggregation: V
+  /** The headers that are stored with the entry. */
   readonly headers: readonly RecordHeader[]
 }
 

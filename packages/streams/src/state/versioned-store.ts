@@ -63,11 +63,15 @@ export function versionedKeyValueStore<K, V>(
 }
 
 export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, TableStore<K, V> {
+  /** The name of the store. */
   readonly name: string
+  /** Whether the store keeps its data on disk. */
   readonly isPersistent: boolean
   /** Versioned stores are never cached, because a cache would lose versions. */
   readonly isCached = false
+  /** True, because the store keeps past versions. */
   readonly isVersioned = true
+  /** Whether the store can be read and written. */
   isOpen = true
   readonly #versions: Versions
   readonly #key: Serde<K>
@@ -86,11 +90,13 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     this.#isLogged = logging !== false
   }
 
+  /** Connects the store to its task. Streams calls it. */
   init(context: StoreContext): void {
     this.#context = context
     this.#topic = context.changelogTopic(this.name)
   }
 
+  /** Loads what the serdes need to work synchronously. Streams calls it. */
   prepare(): MaybePromise<void> {
     const [topic, serde] = [this.#topic, this.#key]
     const prepared = prepareSerdes(topic, serde, this.#value)
@@ -108,6 +114,7 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     return () => this.#watchers.delete(watcher)
   }
 
+  /** Adds a version that is valid from `timestamp` on. A null value deletes the key from then on. */
   put(key: K, value: V | null, timestamp: number): VersionPlace {
     const bytes = value === null ? null : serializeNow(this.#value, value, valueContextOf(this.#topic, this.#context))
     const rowKey = rowKeyOf(this.#key, key, this.#topic)
@@ -124,12 +131,14 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     return place
   }
 
+  /** Deletes a key from `timestamp` on, and returns the version that was valid at that time. */
   delete(key: K, timestamp: number): VersionedRecord<V> | null {
     const before = this.get(key, timestamp)
     this.put(key, null, timestamp)
     return before
   }
 
+  /** Returns the latest version of a key, or the one that was valid at `asOf`. Returns null if there is none. */
   get(key: K, asOf?: number): VersionedRecord<V> | null {
     const rowKey = rowKeyOf(this.#key, key, this.#topic)
     return this.#toRecord(asOf === undefined ? this.#versions.newest(rowKey) : this.#versions.at(rowKey, asOf))
@@ -143,28 +152,35 @@ export class VersionedStore<K, V> implements VersionedKeyValueStore<K, V>, Table
     }
   }
 
+  /** Returns the latest version of a key, for a table. */
   read(key: K): ValueAndTimestamp<V> | null {
     return this.get(key)
   }
 
+  /** Returns the version that was valid at a time, for a table. */
   readAt(key: K, timestamp: number): ValueAndTimestamp<V> | null {
     return this.get(key, timestamp)
   }
 
+  /** Adds a version, for a table. */
   write(key: K, value: V | null, timestamp: number): PutOutcome {
     const place = this.put(key, value, timestamp)
     return place === 'newest' ? 'latest' : place === 'tooOld' ? 'rejected' : 'older'
   }
 
+  /** Does nothing, because the store has no cache that delays updates. */
   whenSentOn(): void {}
 
+  /** Does nothing, because the store has no cache. */
   flush(): MaybePromise<void> {}
 
+  /** Closes the store. Streams calls it. */
   close(): void {
     this.isOpen = false
     this.#versions.close()
   }
 
+  /** Applies a record of the changelog. Streams calls it. */
   restore({ key, value, timestamp = 0, headers }: ChangelogRecord): void {
     const rowKey = toRowKey(key)
     const place = this.#versions.put(rowKey, value, timestamp)

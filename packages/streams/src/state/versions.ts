@@ -15,7 +15,13 @@ export interface Version {
  * The result of adding a version: it is the latest, it is too old and was dropped, or it is valid until a later
  * version.
  */
-export type VersionPlace = 'newest' | 'tooOld' | { readonly validTo: number }
+export type VersionPlace =
+  | 'newest'
+  | 'tooOld'
+  | {
+      /** The timestamp of the next version, in milliseconds since 1970. */
+      readonly validTo: number
+    }
 
 /** A stored version starts with the timestamp and a byte that says whether a value follows. */
 const HEADER_SIZE = TIME_SIZE + 1

@@ -8,6 +8,7 @@ import type { StoreBuilder } from '../state/store-builder.ts'
 
 /** A record that the processor has forwarded. */
 export interface CapturedForward<K, V> {
+  /** The record that was forwarded. */
   readonly record: StreamRecord<K, V>
   /** The child that the record was forwarded to, or undefined for all children. */
   readonly child: string | undefined
@@ -15,6 +16,7 @@ export interface CapturedForward<K, V> {
 
 /** A punctuation that the processor has scheduled. It runs only when the test calls it. */
 export interface CapturedPunctuator extends Schedule, Cancellable {
+  /** Whether the processor has cancelled the schedule. */
   readonly isCancelled: boolean
   /** Runs the punctuator with a timestamp. */
   punctuate(timestamp: number): MaybePromise<void>
@@ -25,15 +27,23 @@ export interface CapturedPunctuator extends Schedule, Cancellable {
  * sets the times and metadata, and calls the punctuators.
  */
 export class MockProcessorContext<K, V> implements ProcessorContext<K, V>, FixedKeyProcessorContext<K, V> {
+  /** The id of the application. */
   applicationId = 'test'
+  /** The id of the task, such as `0_2` for partition 2 of subtopology 0. */
   taskId = '0_0'
+  /** The topic, partition and offset of the input record, or `undefined` if there is none. */
   recordMetadata: RecordMetadata | undefined
+  /** The timestamp of the current record or punctuation. A test may set it. */
   currentTimestampMs = 0
+  /** The stream time. A test may set it. Default: -1. */
   currentStreamTimeMs = -1
+  /** The wall-clock time, in milliseconds since 1970. A test controls it, unlike `Date.now()`. */
   currentSystemTimeMs = 0
+  /** How often operators check for closed windows, in milliseconds. Default: 0. */
   emitIntervalMs = 0
   /** Whether the processor has requested a commit. */
   committed = false
+  /** The punctuators that the processor has scheduled. They run only when the test calls them. */
   readonly scheduledPunctuators: CapturedPunctuator[] = []
   readonly #stores = new Map<string, StateStore>()
   #forwards: CapturedForward<K, V>[] = []

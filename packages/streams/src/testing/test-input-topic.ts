@@ -7,12 +7,15 @@ import { serialize } from '../serde-calls.ts'
 
 /** A serialized input record for `TopologyTestDriver.pipe`. */
 export interface RecordToPipe extends BareRecord {
+  /** The timestamp of the record, in milliseconds since 1970. */
   readonly timestamp: number
 }
 
 /** The default timestamps of an input topic: `startMs` for the first record, and `advance` more for each later one. */
 export interface InputTopicOptions {
+  /** The timestamp of the first record that has none of its own, in milliseconds since 1970. Default: 0. */
   readonly startMs?: number
+  /** How much later each further such record is. Default: 0. */
   readonly advance?: Duration
 }
 

@@ -6,9 +6,13 @@ import { deserializeNow, prepareSerdes } from '../serde-calls.ts'
 
 /** A deserialized output record. */
 export interface TestRecord<K, V> {
+  /** The key, or null if the record has none. */
   readonly key: K | null
+  /** The value, or null for a tombstone. */
   readonly value: V | null
+  /** The timestamp of the record, in milliseconds since 1970. */
   readonly timestamp: number | undefined
+  /** The headers of the record, in their order. A name can occur several times. */
   readonly headers: readonly RecordHeader[]
 }
 
@@ -29,6 +33,7 @@ export class TestOutputTopic<K, V> {
     return this
   }
 
+  /** Whether all records have been read. */
   get isEmpty(): boolean {
     return this.queueSize === 0
   }

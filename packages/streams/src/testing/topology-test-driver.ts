@@ -21,6 +21,7 @@ import { WaitingRecords } from './waiting-records.ts'
 /** Options of a `TopologyTestDriver`. The application id defaults to `test`. */
 export interface TestDriverOptions
   extends Partial<Omit<TaskSettings, 'waitsForOutages' | 'isTransient' | 'consecutiveDeadLettersMax'>> {
+  /** The id of the application, which is the prefix of its internal topics. Default: `test`. */
   readonly applicationId?: string
   /** The initial wall-clock time. Default: 0. */
   readonly startMs?: number
@@ -131,6 +132,7 @@ export class TopologyTestDriver extends Queryable {
     return this.#written
   }
 
+  /** The stores of the topology, by their names. */
   get stores(): ReadonlyMap<string, StateStore> {
     return new Map([...(this.#globals?.stores ?? []), ...this.#task.stores])
   }
@@ -155,7 +157,15 @@ export class TopologyTestDriver extends Queryable {
   }
 
   /** Processes a serialized record and everything that results from it. Commits afterwards unless `commit` is false. */
-  async pipe(record: RecordToPipe, { commit = true }: { readonly commit?: boolean } = {}): Promise<void> {
+  async pipe(
+    record: RecordToPipe,
+    {
+      commit = true,
+    }: {
+      /** Whether to commit after the record, which flushes the caches. Default: true. */
+      readonly commit?: boolean
+    } = {},
+  ): Promise<void> {
     this.#enqueue(record)
     return this.#watchJson(() => whenReady(this.prepare(), () => this.#processWaiting(commit)))
   }

@@ -12,16 +12,32 @@ export type OffsetReset =
   | 'earliest'
   | 'latest'
   | 'none'
-  | { readonly before: number }
-  | { readonly timestamp: number }
-  | { readonly offset: number }
+  | {
+      /** Starts this many milliseconds before now. */
+      readonly before: number
+    }
+  | {
+      /** Starts at this time, in milliseconds since 1970. */
+      readonly timestamp: number
+    }
+  | {
+      /** Starts at this offset in each partition. */
+      readonly offset: number
+    }
 
 /**
  * Returns the timestamp to use for a record. A negative result skips the record. `partitionTime` is the largest
  * timestamp of its partition so far.
  */
 export type TimestampExtractor<K = unknown, V = unknown> = (
-  record: { readonly key: K | null; readonly value: V | null; readonly timestamp: number } & RecordMetadata,
+  record: {
+    /** The key of the record. */
+    readonly key: K | null
+    /** The value of the record. */
+    readonly value: V | null
+    /** The timestamp of the record, in milliseconds since 1970. */
+    readonly timestamp: number
+  } & RecordMetadata,
   partitionTime: number,
   now: number,
 ) => number

@@ -5,6 +5,7 @@ import type { TopologyNode } from './topology-node.ts'
 export interface InternalTopic {
   /** The topic name without the application id prefix. */
   readonly name: string
+  /** The number of partitions, or `undefined` to take it from the topics before it. */
   readonly partitionCount: number | undefined
 }
 

@@ -22,9 +22,13 @@ import type { InternalTopic, StoreEntry, TopologyParts } from './topology-parts.
 export interface SourceOptions<K, V> {
   /** Topic names, or a pattern that also matches topics created later. */
   readonly topics: string | readonly string[] | RegExp
+  /** The serde of the keys. */
   readonly key?: Serde<K> | undefined
+  /** The serde of the values. */
   readonly value?: Serde<V> | undefined
+  /** Where to start if the application has no committed offset. */
   readonly reset?: OffsetReset | undefined
+  /** Returns a record's event time. Default: the application's `defaultTimestampExtractor`. */
   readonly timestamps?: TimestampExtractor | undefined
   /** `skip` drops records whose value is null. */
   readonly tombstones?: 'keep' | 'skip' | undefined
@@ -32,16 +36,22 @@ export interface SourceOptions<K, V> {
 
 /** Options of a sink node. `parents` names the nodes whose output it writes. */
 export interface SinkOptions<K, V> {
+  /** The names of the nodes whose records this node receives. */
   readonly parents: readonly string[]
+  /** The serde of the keys. */
   readonly key?: Serde<K> | undefined
+  /** The serde of the values. */
   readonly value?: Serde<V> | undefined
+  /** Chooses the partition of each record. Default: the murmur2 hash of the key, as in Java. */
   readonly partitioner?: StreamPartitioner<K, V> | undefined
 }
 
 /** The topic of a global or read-only store, and the names of its source and processor nodes. */
 export interface GlobalStoreOptions<K, V> extends SourceOptions<K, V> {
   readonly topics: string
+  /** The name of the source node. */
   readonly source: string
+  /** The name of the processor node. */
   readonly processor: string
 }
 
@@ -50,7 +60,9 @@ export interface GlobalStoreOptions<K, V> extends SourceOptions<K, V> {
  * can lose data.
  */
 export interface DefaultSerdes {
+  /** The serde for keys that have no other. */
   readonly key?: Serde<unknown> | undefined
+  /** The serde for values that have no other. */
   readonly value?: Serde<unknown> | undefined
 }
 
@@ -82,8 +94,11 @@ export interface StoreDefaults {
  * ```
  */
 export class Topology implements TopologyParts {
+  /** @internal */
   readonly nodes = new Map<string, TopologyNode>()
+  /** @internal */
   readonly stores = new Map<string, StoreEntry>()
+  /** @internal */
   readonly internalTopics = new Map<string, InternalTopic>()
   /** Groups of sources whose topics must have the same number of partitions. */
   readonly copartitioned: string[][] = []
@@ -99,6 +114,7 @@ export class Topology implements TopologyParts {
   readonly lookupSources = new Map<string, number>()
   /** The stores of each processor, in the order in which they were connected. */
   readonly connectedStores = new Map<string, string[]>()
+  /** The defaults for the stores of the DSL. */
   readonly storeDefaults: StoreDefaults
   readonly #defaults: DefaultSerdes
 
@@ -141,7 +157,12 @@ export class Topology implements TopologyParts {
   addProcessor<KIn, VIn, KOut, VOut>(
     name: string,
     make: () => Processor<KIn, VIn, KOut, VOut>,
-    options: { readonly parents: readonly string[]; readonly stores?: readonly (string | StoreBuilder)[] },
+    options: {
+      /** The names of the nodes whose records this node receives. */
+      readonly parents: readonly string[]
+      /** The stores that the processor uses: builders, or the names of stores that are already added. */
+      readonly stores?: readonly (string | StoreBuilder)[]
+    },
   ): this {
     const parents = this.#parentsOf(name, options.parents)
     this.#add({ kind: 'processor', name, parents, make: make as () => Processor<unknown, unknown, unknown, unknown> })

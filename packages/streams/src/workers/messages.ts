@@ -6,8 +6,11 @@ import { StreamsError, type StreamsErrorKind } from '../errors.ts'
 import { QueryError, type QueryErrorReason } from '../query/query-error.ts'
 
 export interface WorkerData {
+  /** The index of this worker, counted from 0. */
   readonly index: number
+  /** The number of workers. */
   readonly count: number
+  /** The options that the main thread has passed to all workers. */
   readonly options: Partial<StreamsOptions>
 }
 

@@ -12,11 +12,13 @@ import { type FromWorker, type ToWorker, toPlainError, type WorkerData, type Wor
 export interface WorkerPlace {
   /** The index of this worker, starting at 0. */
   readonly index: number
+  /** The number of workers. */
   readonly count: number
 }
 
 /** The topology, options and callbacks that each worker runs. */
 export interface WorkerProgram {
+  /** The topology that each worker runs. */
   readonly topology: Topology
   /**
    * Options for each worker's instance. The main thread's options take precedence, but handlers, listeners and other

@@ -11,6 +11,7 @@ import { WorkerLink, type WorkerModule } from './worker-link.ts'
 
 /** Options of `StreamsWorkers`. The Streams options are copied to every worker, so they must be plain data. */
 export interface StreamsWorkersOptions extends Partial<StreamsOptions>, Pick<StreamsListeners, 'onStateChange'> {
+  /** The number of worker threads, each of which runs one instance. */
   readonly workerCount: number
   /** Node's command-line options for the workers. The default is those of the process. */
   readonly execArgv?: readonly string[]
@@ -56,6 +57,7 @@ export class StreamsWorkers {
     return this.#lifecycle.state
   }
 
+  /** The error with which a worker has failed, or `undefined`. */
   get failure(): unknown {
     return this.#lifecycle.failure?.error
   }

@@ -3,8 +3,11 @@ import { defineLogger, type LogFields, type Logger, type LogLevel } from '@ottla
 
 /** One log entry of a test broker. */
 export interface LogLine {
+  /** The level of the line, such as `warn`. */
   readonly level: LogLevel
+  /** The constant message. */
   readonly message: string
+  /** The data that belongs to the message. */
   readonly fields: LogFields
 }
 

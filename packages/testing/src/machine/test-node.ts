@@ -7,9 +7,13 @@ import type { MovableClock } from './test-clock.ts'
 
 /** One broker of a test. It keeps its address and its data when it is stopped or killed. */
 export interface TestBroker {
+  /** The id of the broker. */
   readonly id: number
+  /** The host name or IP address of the broker. */
   readonly host: string
+  /** The port of the broker. */
   readonly port: number
+  /** Whether the broker is running, and not stopped or killed. */
   readonly isRunning: boolean
   /** Shuts down cleanly. In a cluster, other brokers take over its partitions first. */
   stop(): Promise<void>

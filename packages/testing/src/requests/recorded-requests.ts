@@ -3,9 +3,13 @@ import { type ApiName, checkApiName, type RequestOf } from './api-names.ts'
 
 /** A request that a client sent. */
 export interface RecordedRequest<Name extends ApiName = ApiName> {
+  /** The name of the API, such as `Produce`. */
   readonly api: Name
+  /** The version of the API in which the request was sent. */
   readonly version: number
+  /** The `client.id` of the sender, or null. */
   readonly clientId: string | null
+  /** The id of the broker that has received the request. */
   readonly brokerId: number
   /** The time at which the broker received the request, by the broker's clock. */
   readonly timeMs: number
@@ -19,9 +23,13 @@ export interface RecordedRequest<Name extends ApiName = ApiName> {
 
 /** Selects requests of an API. Every field that is given must match. */
 export interface RequestFilter<Name extends ApiName = ApiName> {
+  /** Selects the requests that name this topic. */
   readonly topic?: string
+  /** Selects the requests of the client with this `client.id`. */
   readonly clientId?: string
+  /** Selects the requests to this broker. */
   readonly brokerId?: number
+  /** Selects the requests for which this function returns true. */
   readonly when?: (request: RecordedRequest<Name>) => boolean
 }
 

@@ -10,11 +10,17 @@ import { contentOf, type TestRecord } from './test-record.ts'
 export type RecordPattern =
   | string
   | {
+      /** The expected key. */
       readonly key?: unknown
+      /** The expected value. */
       readonly value?: unknown
+      /** The expected headers, by their names. The record may have others too. */
       readonly headers?: Readonly<Record<string, unknown>>
+      /** The expected partition. */
       readonly partition?: unknown
+      /** The expected offset. */
       readonly offset?: unknown
+      /** The expected timestamp, in milliseconds since 1970. */
       readonly timestampMs?: unknown
     }
 

@@ -29,6 +29,7 @@ type Position = TopicPartition & { readonly offset?: number | undefined; readonl
 
 /** A test's view of a consumer group or share group. */
 export class TestGroup {
+  /** The id of the group. */
   readonly id: string
   readonly #context: TestContext
 

@@ -7,10 +7,15 @@ export type Content = string | Uint8Array
 
 /** A record as a test reads it. */
 export interface TestRecord<K = Content, V = Content> {
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The position of the record in its partition. */
   readonly offset: number
+  /** The timestamp of the record, in milliseconds since 1970. */
   readonly timestampMs: number
+  /** The key, or null if the record has none. */
   readonly key: K | null
+  /** The value, or null for a tombstone. */
   readonly value: V | null
   /** The headers by name. If a name occurs twice, the last value is used. */
   readonly headers: Readonly<Record<string, Content | null>>

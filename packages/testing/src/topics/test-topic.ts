@@ -32,6 +32,7 @@ const producers = new WeakMap<Client, Producer>()
 
 /** A test's handle on a topic, for producing records and asserting on its content. */
 export class TestTopic<K = Content, V = Content, Input = NewRecord> {
+  /** The name of the topic. */
   readonly name: string
   readonly #context: TestContext
   readonly #typed: Topic<unknown, unknown>

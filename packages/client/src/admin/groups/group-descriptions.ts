@@ -14,14 +14,19 @@ import { type Operation, operationsIn } from '../authorized-operations.ts'
 
 /** A member of a group, with its assigned partitions. */
 export interface GroupMember {
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId: string
   /** The `group.instance.id` of a static member (KIP-345). */
   readonly instanceId: string | null
+  /** The `client.id` of the client. */
   readonly clientId: string
+  /** The address from which the member has connected. */
   readonly host: string
+  /** The partitions that the member has now. */
   readonly assignment: readonly TopicPartition[]
   /** The assignment that the member is converging to; `undefined` in a classic group. */
   readonly target: readonly TopicPartition[] | undefined
+  /** The member's epoch; `undefined` in a classic group. */
   readonly epoch: number | undefined
   /** Whether the member uses the classic protocol inside a consumer-protocol group. */
   readonly isClassic: boolean | undefined
@@ -29,16 +34,23 @@ export interface GroupMember {
 
 /** The state and members of a classic, consumer or streams group. */
 export interface GroupDescription {
+  /** The id of the group. */
   readonly groupId: string
+  /** The group protocol that the group uses. */
   readonly type: 'Classic' | 'Consumer' | 'Streams'
+  /** What the members use the group for, such as `consumer` or `connect`. */
   readonly protocolType: string
+  /** The state of the group, such as `Stable` or `Empty`. */
   readonly state: string
   /** The name of the assignor, or '' if there is none. */
   readonly assignor: string
+  /** The id of the broker that coordinates the group. */
   readonly coordinatorId: number
   /** The group epoch (KIP-848); `undefined` for a classic group. */
   readonly epoch: number | undefined
+  /** The group epoch for which the assignment was computed; `undefined` for a classic group. */
   readonly assignmentEpoch: number | undefined
+  /** The current members of the group. */
   readonly members: readonly GroupMember[]
   /** The operations that the caller may perform on the group, if `includeAuthorizedOperations` was set. */
   readonly authorizedOperations: readonly Operation[] | undefined

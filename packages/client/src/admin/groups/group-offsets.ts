@@ -8,21 +8,27 @@ import { throwIfFailed } from '../results/throw-if-failed.ts'
 
 /** A group's committed offset for one partition, which is the next offset to consume. */
 export interface CommittedOffset extends TopicPartition {
+  /** The offset of the next record to read. */
   readonly offset: number
   /** `undefined` if the offset was committed without a leader epoch. */
   readonly leaderEpoch: number | undefined
+  /** A string that is stored with the offset, for the application's own use. */
   readonly metadata: string
 }
 
 /** An offset to commit for a group, which is the next offset to consume. */
 export interface OffsetToSet extends TopicPartition {
+  /** The offset of the next record to read. */
   readonly offset: number
+  /** The leader epoch of the last record that was read, with which a truncated log is detected. */
   readonly leaderEpoch?: number | undefined
+  /** A string that is stored with the offset, for the application's own use. */
   readonly metadata?: string | undefined
 }
 
 /** Selects a group, and optionally the partitions, whose offsets to fetch. */
 export interface WantedOffsets {
+  /** The id of the group. */
   readonly groupId: string
   /** Defaults to all partitions for which the group has committed offsets. */
   readonly partitions?: readonly TopicPartition[]

@@ -34,6 +34,7 @@ import { describeStreamsGroups, type StreamsGroupDescription } from './streams-g
 
 /** A group as `admin.groups.list` returns it. */
 export interface GroupListing {
+  /** The id of the group. */
   readonly groupId: string
   /** `consumer` for consumer groups, or '' for a group that only stores offsets. */
   readonly protocolType: string
@@ -55,11 +56,20 @@ export interface GroupsFilter {
 
 /** The result of an operation on one partition. */
 export interface PartitionOutcome extends TopicPartition {
+  /** Why the operation has failed for this partition, or `undefined` if it has succeeded. */
   readonly error: KafkaError | undefined
 }
 
 /** Identifies a group member by its static instance id or by the member id that the coordinator assigned. */
-export type MemberToRemove = { readonly instanceId: string } | { readonly memberId: string }
+export type MemberToRemove =
+  | {
+      /** The `group.instance.id` of a static member. */
+      readonly instanceId: string
+    }
+  | {
+      /** The id of the member, as in the group's description. */
+      readonly memberId: string
+    }
 
 /**
  * Lists, describes and deletes groups, and manages their offsets. Offsets can be set only while a group is empty.
@@ -139,7 +149,12 @@ export class GroupAdmin {
   /** Describes streams groups with their tasks and topics (KIP-1071). `includeTopology` adds their processors. */
   describeStreams(
     groupIds: readonly string[],
-    { includeTopology = false }: { readonly includeTopology?: boolean } = {},
+    {
+      includeTopology = false,
+    }: {
+      /** Also returns the processors of each group's topology. Default: false. */
+      readonly includeTopology?: boolean
+    } = {},
   ): Promise<Outcome<{ groupId: string }, StreamsGroupDescription>[]> {
     return describeStreamsGroups(this.#router, groupIds, includeTopology)
   }
@@ -183,7 +198,12 @@ export class GroupAdmin {
    */
   async lag(
     groupId: string,
-    { include = [] }: { readonly include?: readonly TopicPartition[] } = {},
+    {
+      include = [],
+    }: {
+      /** Partitions to report even if the group has no committed offset for them. */
+      readonly include?: readonly TopicPartition[]
+    } = {},
   ): Promise<PartitionLag[]> {
     return measureLag(new PartitionAdmin(this.#router), await this.committed(groupId), include)
   }

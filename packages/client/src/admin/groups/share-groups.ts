@@ -19,11 +19,17 @@ import type { WantedOffsets } from './group-offsets.ts'
 
 /** The state and members of a share group. */
 export interface ShareGroupDescription {
+  /** The state of the group, such as `Stable` or `Empty`. */
   readonly state: string
+  /** The name of the broker's assignor. */
   readonly assignor: string
+  /** The group epoch, which grows when members or subscriptions change. */
   readonly epoch: number
+  /** The group epoch for which the assignment was computed. */
   readonly assignmentEpoch: number
+  /** The id of the broker that coordinates the group. */
   readonly coordinatorId: number
+  /** The current members of the group. */
   readonly members: readonly ShareGroupMember[]
   /** The operations that the caller may perform on the group, if `includeAuthorizedOperations` was set. */
   readonly authorizedOperations?: readonly Operation[] | undefined
@@ -31,11 +37,17 @@ export interface ShareGroupDescription {
 
 /** A member of a share group, with its subscription and assignment. */
 export interface ShareGroupMember {
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId: string
+  /** The `client.id` of the client. */
   readonly clientId: string
+  /** The address from which the member has connected. */
   readonly host: string
+  /** The member's epoch, which grows with each assignment that it accepts. */
   readonly epoch: number
+  /** The topics to which the member subscribes. */
   readonly topics: readonly string[]
+  /** The partitions that the member has now. */
   readonly assignment: readonly TopicPartition[]
 }
 
@@ -148,7 +160,10 @@ export class ShareGroupAdmin {
   /** Sets the start offsets of an empty share group. */
   async setOffsets(
     groupId: string,
-    offsets: readonly (TopicPartition & { readonly startOffset: number })[],
+    offsets: readonly (TopicPartition & {
+      /** The offset from which the group will deliver records. */
+      readonly startOffset: number
+    })[],
   ): Promise<Outcome<TopicPartition>[]> {
     checkArray(offsets)
     checkOffsets(offsets, 'startOffset')

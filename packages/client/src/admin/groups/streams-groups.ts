@@ -7,12 +7,19 @@ import { type Outcome, outcomesOf } from '../results/outcome.ts'
 
 /** The state, topology and members of a streams group. */
 export interface StreamsGroupDescription {
+  /** The state of the group, such as `Stable` or `Empty`. */
   readonly state: string
+  /** The group epoch, which grows when members or subscriptions change. */
   readonly epoch: number
+  /** The group epoch for which the assignment was computed. */
   readonly assignmentEpoch: number
+  /** The version of the group's topology. */
   readonly topologyEpoch: number | undefined
+  /** The id of the broker that coordinates the group. */
   readonly coordinatorId: number
+  /** The parts of the topology, which repartition topics separate. */
   readonly subtopologies: readonly Subtopology[]
+  /** The current members of the group. */
   readonly members: readonly StreamsGroupMember[]
   /** Brokers before Kafka 4.4 do not report the assignor. */
   readonly assignor?: string | undefined
@@ -30,39 +37,66 @@ const DESCRIPTION_UNREADABLE = 2
 
 /** The topics of one subtopology of a Streams application. */
 export interface Subtopology {
+  /** The id of the subtopology. */
   readonly id: string
+  /** The application's input topics that it reads. */
   readonly sourceTopics: readonly string[]
+  /** The repartition topics that it writes. */
   readonly repartitionSinkTopics: readonly string[]
+  /** The repartition topics that it reads. */
   readonly repartitionSourceTopics: readonly string[]
+  /** The changelogs of its stores. */
   readonly changelogTopics: readonly string[]
 }
 
 /** Identifies a Streams task by subtopology and partition. */
 export interface StreamsTask {
+  /** The id of the subtopology. */
   readonly subtopologyId: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
 }
 
 /** A member's active, standby and warm-up tasks. */
 export interface StreamsTasks {
+  /** The tasks that process records. */
   readonly active: readonly StreamsTask[]
+  /** The tasks that keep a copy of their stores, to take over after a failure. */
   readonly standby: readonly StreamsTask[]
+  /** The tasks whose stores are being restored before they move to this member. */
   readonly warmup: readonly StreamsTask[]
 }
 
 /** A member of a streams group, with its current and target tasks. */
 export interface StreamsGroupMember {
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId: string
+  /** The `group.instance.id` of a static member. Other members have none. */
   readonly instanceId: string | null
+  /** The `client.id` of the client. */
   readonly clientId: string
+  /** The address from which the member has connected. */
   readonly host: string
+  /** The member's epoch, which grows with each assignment that it accepts. */
   readonly epoch: number
+  /** The id of the instance. All its threads have the same one. */
   readonly processId: string
   /** The address at which the member's instance serves interactive queries. */
-  readonly endpoint: { readonly host: string; readonly port: number } | undefined
+  readonly endpoint:
+    | {
+        /** The host of the instance's `application.server`. */
+        readonly host: string
+        /** The port of the instance's `application.server`. */
+        readonly port: number
+      }
+    | undefined
+  /** The `client.rack` of the member, or null. */
   readonly rackId: string | null
+  /** The tags that say where the instance runs. */
   readonly clientTags: Readonly<Record<string, string>>
+  /** The tasks that the member has now. */
   readonly assignment: StreamsTasks
+  /** The tasks that the member will have when the rebalance is complete. */
   readonly target: StreamsTasks
   /** Whether the member uses the classic protocol inside a streams group. */
   readonly isClassic: boolean

@@ -14,7 +14,15 @@ import type { KafkaError } from '@ottla/protocol'
  * ```
  */
 export type Outcome<Name extends object, Value extends object = object> =
-  (Name & Value & { readonly error: undefined }) | (Name & { readonly error: KafkaError })
+  | (Name &
+      Value & {
+        /** `undefined`, because the operation has succeeded for this item. */
+        readonly error: undefined
+      })
+  | (Name & {
+      /** Why the operation has failed for this item. */
+      readonly error: KafkaError
+    })
 
 /** Returns the outcomes if all of them succeeded, and otherwise throws the first error. */
 export function succeeded<Name extends object, Value extends object>(

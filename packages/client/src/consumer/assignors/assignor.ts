@@ -1,24 +1,34 @@
 /** Partitions of one topic. */
 export interface TopicPartitions {
+  /** The name of the topic. */
   readonly topic: string
+  /** The numbers of the partitions. */
   readonly partitions: readonly number[]
 }
 
 /** The subscription that a member of a classic group sent in JoinGroup. */
 export interface MemberSubscription {
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId: string
+  /** The `group.instance.id` of a static member. Other members have none. */
   readonly groupInstanceId?: string | null
+  /** The topics to which the member subscribes. */
   readonly topics: readonly string[]
+  /** The data that the member's assignor has added to its subscription, or null. */
   readonly userData: Uint8Array | null
+  /** The partitions that the member has now. */
   readonly ownedPartitions: readonly TopicPartitions[]
   /** The generation in which `ownedPartitions` were assigned, or -1 if the member did not report it. */
   readonly generationId: number
+  /** The `client.rack` of the member, or null. */
   readonly rackId: string | null
 }
 
 /** A topic whose partitions are to be assigned. */
 export interface AssignableTopic {
+  /** The name of the topic. */
   readonly name: string
+  /** The number of its partitions. */
   readonly partitionCount: number
   /** The racks of each partition's replicas, if known. */
   readonly racks?: readonly (readonly string[])[]
@@ -32,6 +42,7 @@ export type Assignments = ReadonlyMap<string, readonly TopicPartitions[]>
  * members must agree on `name` and on the format of the user data.
  */
 export interface Assignor {
+  /** The name under which the group's members agree on this assignor. */
   readonly name: string
   /** Whether members keep their partitions during a rebalance and revoke only those that move. */
   readonly isCooperative: boolean
@@ -45,10 +56,16 @@ export interface Assignor {
 
 /** An assignor that encodes subscriptions and assignments itself, as KafkaJS assigners do. */
 export interface AssignorProtocol {
+  /** Encodes this member's subscription to the topics. */
   metadata(topics: readonly string[]): Uint8Array
   /** Returns each member's encoded assignment. `topics` is the subscription of this member, the group leader. */
   assign(
-    members: readonly { readonly memberId: string; readonly metadata: Uint8Array }[],
+    members: readonly {
+      /** The id that the coordinator has given this member of the group. */
+      readonly memberId: string
+      /** The data that the member has sent for the chosen protocol. */
+      readonly metadata: Uint8Array
+    }[],
     topics: readonly string[],
   ): ReadonlyMap<string, Uint8Array> | Promise<ReadonlyMap<string, Uint8Array>>
 }

@@ -14,9 +14,19 @@ export type {
 
 /** The built-in assignors of classic groups, by protocol name. */
 export const assignors = {
+  /**
+   * Gives each member a contiguous range of each topic's partitions, so that equal partition numbers of several topics
+   * go to one member.
+   */
   range: rangeAssignor,
+  /** Deals all partitions of all topics to the members in turn. */
   roundrobin: roundRobinAssignor,
+  /**
+   * Balances the partitions, and leaves as many as possible with their members. All partitions are revoked during a
+   * rebalance.
+   */
   sticky: stickyAssignor,
+  /** Like `sticky`, but a rebalance revokes only the partitions that move. */
   'cooperative-sticky': cooperativeStickyAssignor,
 } as const satisfies Record<string, Assignor>
 

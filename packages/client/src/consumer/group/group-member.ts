@@ -15,17 +15,25 @@ import { logFailure } from './log-failure.ts'
 
 /** The settings and protocol of a classic group member. */
 export interface GroupMemberOptions {
+  /** The id of the group. */
   readonly groupId: string
   /** Enables static membership (KIP-345): a restart within the session timeout causes no rebalance. */
   readonly groupInstanceId?: string | undefined
+  /** How long the coordinator keeps the member without a heartbeat, in milliseconds. */
   readonly sessionTimeoutMs: number
   /** How long the group waits for this member to rejoin. */
   readonly rebalanceTimeoutMs: number
+  /** The time between heartbeats, in milliseconds. */
   readonly heartbeatIntervalMs: number
+  /** Defines the members' metadata, and how the leader assigns work. */
   readonly protocol: GroupProtocol
+  /** The connection to the group's coordinator. */
   readonly link: CoordinatorLink
+  /** The source of the time and of timers. A simulation can replace it. */
   readonly clock: Clock
+  /** The backoff after a failed request. */
   readonly backoff?: BackoffOptions
+  /** Receives the log messages. */
   readonly logger?: Logger | undefined
   /** Called when the member stops after a fatal group error or an exception from its protocol. */
   readonly onFailed: (error: unknown) => void
@@ -101,6 +109,7 @@ export class GroupMember {
     this.#options = options
   }
 
+  /** Where the member is in joining its group. */
   get state(): MemberState {
     return this.#state
   }

@@ -2,7 +2,9 @@ import type { ApiSpec, MaybePromise, MessageInput } from '@ottla/protocol'
 
 /** A member's identity in one generation of its group, which the coordinator checks in every request. */
 export interface Generation {
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId: string
+  /** The generation of the group, which grows with each rebalance. */
   readonly generationId: number
   /** The protocol that the coordinator selected for the group. */
   readonly protocolName: string
@@ -10,13 +12,17 @@ export interface Generation {
 
 /** The metadata that one member sent in JoinGroup. */
 export interface JoinedMember {
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId: string
+  /** The `group.instance.id` of a static member. Other members have none. */
   readonly groupInstanceId: string | null
+  /** The data that the member has sent for the chosen protocol. */
   readonly metadata: Uint8Array
 }
 
 /** The input of the group leader's assignment. */
 export interface Round extends Generation {
+  /** All members of this generation. */
   readonly members: readonly JoinedMember[]
 }
 
@@ -32,7 +38,12 @@ export interface GroupProtocol {
    * Revokes whatever the member may not keep during a rebalance. If `isLost` is set, the member has been removed from
    * the group and others may already own its assignment.
    */
-  prepareJoin?(options: { readonly generation: Generation | undefined; readonly isLost: boolean }): void | Promise<void>
+  prepareJoin?(options: {
+    /** The generation that is ending. */
+    readonly generation: Generation | undefined
+    /** Whether the member was removed from the group, so that others may already own its assignment. */
+    readonly isLost: boolean
+  }): void | Promise<void>
   /** Returns the supported protocols with their metadata, in order of preference. */
   protocols(): MaybePromise<readonly { readonly name: string; readonly metadata: Uint8Array }[]>
   /** Computes the assignments; called only on the group leader. Members without an entry receive empty bytes. */
@@ -59,7 +70,9 @@ export interface CoordinatorLink {
 }
 
 export interface CoordinatorSendOptions {
+  /** How long to wait for the response, in milliseconds. */
   readonly timeoutMs?: number
+  /** The highest version of the API to use. */
   readonly versionMax?: number
   /** Uses a connection that is not blocked by a pending JoinGroup or SyncGroup. */
   readonly isUrgent?: boolean

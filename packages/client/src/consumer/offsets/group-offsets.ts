@@ -13,9 +13,11 @@ export interface GroupOffset {
 
 /** The member identity of a commit, with which the coordinator rejects commits from stale members. */
 export interface Committer {
+  /** The id that the coordinator has given this member of the group. */
   readonly memberId: string
   /** The generation of a classic group, or the member epoch in a consumer-protocol group. */
   readonly generationId: number
+  /** The `group.instance.id` of a static member. Other members have none. */
   readonly groupInstanceId: string | null
 }
 

@@ -1,6 +1,8 @@
 /** Identifies a partition by topic name and partition number. */
 export interface TopicPartition {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
 }
 

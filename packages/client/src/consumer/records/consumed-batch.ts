@@ -40,7 +40,9 @@ export interface BatchOptions<K, V> {
  * ```
  */
 export class ConsumedBatch<K = Uint8Array, V = Uint8Array> implements Iterable<ConsumedRecord<K, V>> {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
   /** The batch's start offset. The first record's offset may be higher, because compaction removes records. */
   readonly firstOffset: number

@@ -20,11 +20,17 @@ export type SendRecord = (
  * and the time of its next attempt.
  */
 export const failureHeaders = {
+  /** The header with the topic in which the record first failed. */
   topic: 'x-original-topic',
+  /** The header with the record's partition in that topic. */
   partition: 'x-original-partition',
+  /** The header with the record's offset in that partition. */
   offset: 'x-original-offset',
+  /** The header with the last error and its causes. */
   error: 'x-error',
+  /** The header that counts how often the record was written to a retry topic or a dead letter topic. */
   failures: 'x-failures',
+  /** The header with the time at which a record in a retry topic is due, in milliseconds since 1970. */
   due: 'x-due-ms',
 } as const
 

@@ -20,8 +20,11 @@ export type UndecodableRecords =
  * Thrown for a record that cannot be deserialized. To skip it, call `consumer.seek({ topic, partition }, offset + 1)`.
  */
 export class DeserializationError extends ClientError {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The position of the record in its partition. */
   readonly offset: number
 
   constructor({ topic, partition, offset }: { topic: string; partition: number; offset: number }, cause: unknown) {

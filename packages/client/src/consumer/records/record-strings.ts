@@ -18,12 +18,22 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true })
  * }
  * ```
  */
-export function keyAsString({ key }: { readonly key: Field }): string | null {
+export function keyAsString({
+  key,
+}: {
+  /** The key of the record. */
+  readonly key: Field
+}): string | null {
   return decode(key)
 }
 
 /** Returns the value of a record as a UTF-8 string, or `null` for a tombstone. */
-export function valueAsString({ value }: { readonly value: Field }): string | null {
+export function valueAsString({
+  value,
+}: {
+  /** The value of the record. */
+  readonly value: Field
+}): string | null {
   return decode(value)
 }
 
@@ -32,7 +42,12 @@ export function valueAsString({ value }: { readonly value: Field }): string | nu
  * header.
  */
 export function headerAsString(
-  { headers }: { readonly headers: readonly RecordHeader[] },
+  {
+    headers,
+  }: {
+    /** The headers of the record, in their order. A name can occur several times. */
+    readonly headers: readonly RecordHeader[]
+  },
   name: string,
 ): string | null | undefined {
   const header = headers.findLast(({ key }) => key === name)
@@ -43,6 +58,7 @@ export function headerAsString(
 export function headersAsStrings({
   headers,
 }: {
+  /** The headers of the record, in their order. A name can occur several times. */
   readonly headers: readonly RecordHeader[]
 }): Record<string, string | null> {
   return Object.fromEntries(headers.map(({ key, value }) => [key, decode(value)]))

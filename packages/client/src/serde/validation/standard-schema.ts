@@ -2,15 +2,27 @@ import type { Serde } from '../serde.ts'
 
 /** A validator of zod, Valibot, ArkType or another library that implements Standard Schema. */
 export interface StandardSchema<Input = unknown, Output = Input> {
+  /** The property through which a library implements Standard Schema. */
   readonly '~standard': {
+    /** The name of the validator's library. */
     readonly vendor: string
+    /** Checks a value, and returns the result or the issues. */
     readonly validate: (value: unknown) => unknown
-    readonly types?: { readonly input: Input; readonly output: Output } | undefined
+    /** Carries the schema's types for the compiler. It need not exist at run time. */
+    readonly types?:
+      | {
+          /** The type that the validator accepts. */
+          readonly input: Input
+          /** The type that the validator returns. */
+          readonly output: Output
+        }
+      | undefined
   }
 }
 
 /** A serde that runs a validator. Producers pass the validator's input, and consumers receive its output. */
 export interface ValidatedSerde<Input, Output> extends Serde<Output> {
+  /** The validator that checks the values. */
   readonly schema: StandardSchema<Input, Output>
 }
 

@@ -4,9 +4,19 @@ import type { KeyService } from '../../keys/key-service.ts'
 /** The methods of `KMS` from `@aws-sdk/client-kms` that `awsKeys` uses. */
 export interface AwsKms {
   /** Encrypts a data key with a KMS key. */
-  encrypt(request: { KeyId: string; Plaintext: Uint8Array }): Promise<{ CiphertextBlob?: Uint8Array | undefined }>
+  encrypt(request: {
+    /** The id or ARN of the key in AWS KMS. */
+    KeyId: string
+    /** The data key to encrypt. */
+    Plaintext: Uint8Array
+  }): Promise<{ CiphertextBlob?: Uint8Array | undefined }>
   /** Decrypts a data key with a KMS key. */
-  decrypt(request: { KeyId: string; CiphertextBlob: Uint8Array }): Promise<{ Plaintext?: Uint8Array | undefined }>
+  decrypt(request: {
+    /** The id or ARN of the key in AWS KMS. */
+    KeyId: string
+    /** The data key to decrypt. */
+    CiphertextBlob: Uint8Array
+  }): Promise<{ Plaintext?: Uint8Array | undefined }>
 }
 
 /**
@@ -85,12 +95,16 @@ function isAzureVersion(version: string): boolean {
 export interface GoogleKms {
   /** Encrypts a data key with the named key. */
   encrypt(request: {
+    /** The resource name of the key in Cloud KMS. */
     name: string
+    /** The data key to encrypt. */
     plaintext: Uint8Array
   }): Promise<[{ ciphertext?: Uint8Array | string | null }, ...unknown[]]>
   /** Decrypts a data key with the named key. */
   decrypt(request: {
+    /** The resource name of the key in Cloud KMS. */
     name: string
+    /** The data key to decrypt. */
     ciphertext: Uint8Array
   }): Promise<[{ plaintext?: Uint8Array | string | null }, ...unknown[]]>
 }
@@ -114,7 +128,9 @@ export interface VaultOptions {
    * server and have the Vault token sent there.
    */
   readonly url: string
+  /** The token with which requests to Vault are authenticated. */
   readonly token: string
+  /** The Vault namespace of the keys. */
   readonly namespace?: string
 }
 

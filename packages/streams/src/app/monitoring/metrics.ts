@@ -9,9 +9,13 @@ import type { StreamThread } from '../thread/stream-thread.ts'
 
 /** One metric, with the group, name and tags that Kafka Streams uses. */
 export interface StreamsMetric {
+  /** Kafka's group of the metric, such as `stream-thread-metrics`. */
   readonly group: string
+  /** Kafka's name of the metric, such as `process-total`. */
   readonly name: string
+  /** The labels of the value, such as its topic. */
   readonly tags: Readonly<Record<string, string>>
+  /** The current value. */
   readonly value: number | string
 }
 

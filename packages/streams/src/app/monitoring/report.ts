@@ -15,64 +15,108 @@ import { type StoreLag, storeLag } from './store-lags.ts'
  * An instance's topology, threads and tasks as plain data. The fields are described in docs/formats/streams-report.md.
  */
 export interface ApplicationReport {
+  /** The version of the report's format. */
   readonly version: 1
+  /** The id of the application. */
   readonly applicationId: string
+  /** The id of this instance, or null before the start. */
   readonly processId: string | null
+  /** The state of this instance, such as `running` or `rebalancing`. */
   readonly state: StreamsState
+  /** Whether processing has been stopped with `pause`. */
   readonly isPaused: boolean
+  /** The `application.server` of this instance, or null. */
   readonly host: HostInfo | null
+  /** The addresses of all instances that have an `application.server`. */
   readonly hosts: readonly HostInfo[]
+  /** The parts of the topology, which repartition topics separate. */
   readonly subtopologies: readonly {
+    /** The id of the subtopology. */
     readonly id: number
+    /** Whether it fills a global store. */
     readonly isGlobal: boolean
+    /** Its sources, processors and sinks. */
     readonly nodes: readonly NodeReport[]
   }[]
+  /** The stream threads of this instance. */
   readonly threads: readonly ThreadReport[]
 }
 
 /** One topology node, with its record counts summed over the local tasks. */
 export interface NodeReport {
+  /** The name of the node. */
   readonly name: string
+  /** Whether the node is a source, a processor or a sink. */
   readonly kind: TopologyNode['kind']
+  /** The names of the nodes whose records this node receives. */
   readonly parents: readonly string[]
+  /** The topics that the node reads or writes. */
   readonly topics: readonly string[]
+  /** The regular expression with which a source selects its topics, or null. */
   readonly pattern: string | null
+  /** The names of the stores that the node uses. */
   readonly stores: readonly string[]
+  /** The number of records that the node has received in the tasks that run here now. */
   readonly recordsTotal: number
+  /** The rate of those records, over the last 30 to 60 seconds. */
   readonly recordsPerSecond: number
 }
 
 /** One stream thread with its state and tasks. */
 export interface ThreadReport {
+  /** The name of the thread. */
   readonly name: string
+  /** The state of the thread. */
   readonly state: ThreadState
+  /** The tasks that the thread has now. */
   readonly tasks: readonly TaskReport[]
 }
 
 /** One task with its role, inputs and stores. */
 export interface TaskReport {
+  /** The id of the task, such as `0_2` for partition 2 of subtopology 0. */
   readonly id: string
+  /** Whether the task processes records, or only keeps a copy of its stores. */
   readonly role: LocalTask['role']
+  /** The largest timestamp that the task has seen, or null if it has seen none. */
   readonly streamTime: number | null
   /** The time up to which the task may close windows. Null if it has no watermark, or has not learnt it yet. */
   readonly watermark: number | null
   /** The partition for which the watermark or a stream-table join waits, if any. */
-  readonly heldBy: { readonly topic: string; readonly partition: number } | null
+  readonly heldBy: {
+    /** The name of the topic. */
+    readonly topic: string
+    /** The number of the partition, counted from 0. */
+    readonly partition: number
+  } | null
   /** Set while the task waits for a service that a serde or an asynchronous function needs. */
-  readonly outage?: { readonly reason: string; readonly sinceMs: number }
+  readonly outage?: {
+    /** The error for which the task waits. */
+    readonly reason: string
+    /** When the wait began, in milliseconds since 1970. */
+    readonly sinceMs: number
+  }
   /** The records that the task has skipped as late since it was opened. */
   readonly lateRecords: number
+  /** The rate of the task's input, over the last 30 to 60 seconds. */
   readonly recordsPerSecond: number
+  /** The progress in each input partition. */
   readonly inputs: readonly InputReport[]
+  /** How far each store is behind its changelog. */
   readonly stores: readonly StoreLag[]
 }
 
 /** The position and lag of one input partition of a task. */
 export interface InputReport {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
+  /** The next offset to process, or null if it is unknown. */
   readonly offset: number | null
+  /** The committed offset, or null if it is unknown. */
   readonly committedOffset: number | null
+  /** The number of offsets that are left to process, or null if it is unknown. */
   readonly lag: number | null
   /** The offset of the first key that was found to belong in another partition, if any. */
   readonly misplacedOffset?: number

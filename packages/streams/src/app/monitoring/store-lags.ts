@@ -5,10 +5,13 @@ import type { LocalTask } from '../tasks/local-task.ts'
 
 /** How far one partition of a store is behind its changelog. */
 export interface StoreLag {
+  /** The name of the store. */
   readonly store: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
   /** The next offset of the changelog to apply. */
   readonly offset: number
+  /** The end offset of the changelog. */
   readonly endOffset: number
   /** The number of changelog offsets not yet applied. It is 0 for a running task, which writes the changelog. */
   readonly lag: number

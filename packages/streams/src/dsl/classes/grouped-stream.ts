@@ -14,7 +14,7 @@ import { KTable } from './table.ts'
 
 /** A stream grouped by key, ready to be aggregated. Without windows, records with a null key or value are ignored. */
 export class KGroupedStream<K, V> {
-  /** The build-time state of the grouping. For internal use. */
+  /** @internal The build-time state of the grouping. */
   readonly group: StreamGroup<K, V>
 
   constructor(group: StreamGroup<K, V>) {

@@ -72,7 +72,7 @@ import { GlobalKTable, KTable } from './table.ts'
  * ```
  */
 export class KStream<K, V> {
-  /** The build-time state of the stream. For internal use. */
+  /** @internal The build-time state of the stream. */
   readonly part: StreamPart<K, V>
 
   constructor(part: StreamPart<K, V>) {
@@ -92,7 +92,13 @@ export class KStream<K, V> {
   }
 
   /** Maps each value and keeps the key. Pass `value` to set the serde of the new values. */
-  mapValues<V2>(mapper: ValueMapper<K, V, V2>, options?: Named & { value?: Serde<V2> | undefined }): KStream<K, V2> {
+  mapValues<V2>(
+    mapper: ValueMapper<K, V, V2>,
+    options?: Named & {
+      /** The serde of the new values, for later stores and topics. */
+      value?: Serde<V2> | undefined
+    },
+  ): KStream<K, V2> {
     const node = this.#step('KSTREAM-MAPVALUES-', options, () => mappingValues(mapper), { changesValue: true })
     return this.#with<K, V2>({ node, value: options?.value })
   }
@@ -100,14 +106,23 @@ export class KStream<K, V> {
   /** Maps each value to zero or more values with the same key. */
   flatMapValues<V2>(
     mapper: ValueMapper<K, V, Iterable<V2>>,
-    options?: Named & { value?: Serde<V2> | undefined },
+    options?: Named & {
+      /** The serde of the new values, for later stores and topics. */
+      value?: Serde<V2> | undefined
+    },
   ): KStream<K, V2> {
     const node = this.#step('KSTREAM-FLATMAPVALUES-', options, () => mappingToMany(mapper), { changesValue: true })
     return this.#with<K, V2>({ node, value: options?.value })
   }
 
   /** Gives each record a new key. A later join or aggregate repartitions the stream. */
-  selectKey<K2>(mapper: KeyValueMapper<K, V, K2>, options?: Named & { key?: Serde<K2> | undefined }): KStream<K2, V> {
+  selectKey<K2>(
+    mapper: KeyValueMapper<K, V, K2>,
+    options?: Named & {
+      /** The serde of the new keys, for later stores and topics. */
+      key?: Serde<K2> | undefined
+    },
+  ): KStream<K2, V> {
     const node = this.#step('KSTREAM-KEY-SELECT-', options, () => selectingKey(mapper), { changesKey: true })
     return this.#with<K2, V>({ node, key: options?.key, value: this.part.value, isRekeyed: true })
   }
@@ -164,7 +179,14 @@ export class KStream<K, V> {
       maxKeys = 10_000,
       acrossTasks = false,
       ...options
-    }: Named & { value?: Serde<A> | undefined; maxKeys?: number | undefined; acrossTasks?: boolean | undefined } = {},
+    }: Named & {
+      /** The serde of the partial aggregates. */
+      value?: Serde<A> | undefined
+      /** How many keys are combined before their aggregates are forwarded. Default: 10,000. */
+      maxKeys?: number | undefined
+      /** Combines the records of all partitions that a thread reads. Default: false. */
+      acrossTasks?: boolean | undefined
+    } = {},
   ): KStream<K, A> {
     if (!(maxKeys >= 0)) throw new RangeError(`preaggregate: maxKeys must be at least 0, but is ${maxKeys}`)
     const make = () => preaggregating(begin, add, { maxKeys, acrossTasks })
@@ -489,7 +511,10 @@ export class KStream<K, V> {
   /** Applies a custom processor that cannot change the key, so no repartitioning is needed afterwards. */
   processValues<V2>(
     make: () => FixedKeyProcessor<K, V, V2>,
-    options: ProcessorOptions & { readonly value?: Serde<V2> | undefined } = {},
+    options: ProcessorOptions & {
+      /** The serde of the new values, for later stores and topics. */
+      readonly value?: Serde<V2> | undefined
+    } = {},
   ): KStream<K, V2> {
     const { graph } = this.part
     const name = options.name ?? graph.nameStep('KSTREAM-PROCESSVALUES-')
@@ -545,7 +570,9 @@ export class KStream<K, V> {
 export interface PrintOptions<K, V> extends Named {
   /** The prefix of each line. The default is the name of the upstream node. */
   readonly label?: string
+  /** Formats a record as the text of its line. */
   readonly mapper?: (value: V, key: K) => string
+  /** Receives each line, in place of standard output. */
   readonly write?: (line: string) => void
 }
 

@@ -37,7 +37,7 @@ import { KStream } from './stream.ts'
  * ```
  */
 export class KTable<K, V> {
-  /** The build-time state of the table. For internal use. */
+  /** @internal The build-time state of the table. */
   readonly part: TablePart<K, V>
 
   constructor(part: TablePart<K, V>) {
@@ -72,7 +72,10 @@ export class KTable<K, V> {
   // value.
   toStream<K2>(
     mapper: KeyValueMapper<K, V | null, K2>,
-    options?: Named & { key?: Serde<K2> | undefined },
+    options?: Named & {
+      /** The serde of the new keys, for later stores and topics. */
+      key?: Serde<K2> | undefined
+    },
   ): KStream<K2, V | null>
   /** Converts the table to the stream of its updates. A delete becomes a record with a null value. */
   toStream(named?: Named): KStream<K, V | null>
@@ -272,7 +275,7 @@ function toRecords<K, V>(): Processor<K, Change<V>, K, V | null> {
 
 /** A table of which every instance has a complete copy. Streams can join it by any key. */
 export class GlobalKTable<K, V> {
-  /** The build-time state of the table. For internal use. */
+  /** @internal The build-time state of the table. */
   readonly part: GlobalTablePart<K, V>
 
   constructor(part: GlobalTablePart<K, V>) {

@@ -12,7 +12,9 @@ export interface Expirable {
 
 /** Holds back the stream time of the stores of a task. */
 export interface ExpiryLimit {
+  /** The time beyond which the stores must not advance, in milliseconds since 1970. */
   readonly limit: number
+  /** Registers a store, whose entries expire when the limit rises. */
   addStore(store: Expirable): void
 }
 

@@ -10,7 +10,9 @@ export type RowKey = string
 
 /** A sorted map of binary keys and values, which underlies every kind of store. */
 export interface Rows {
+  /** The number of rows. */
   readonly size: number
+  /** Returns the value of a key, or `undefined` if it has none. */
   get(key: RowKey): Uint8Array | undefined
   /** Stores a copy of the value. */
   set(key: RowKey, value: Uint8Array): void
@@ -19,9 +21,11 @@ export interface Rows {
    * flushed. Unlike `set`, it never causes other entries to expire.
    */
   stage?(key: RowKey, value: Uint8Array): void
+  /** Removes a key. */
   delete(key: RowKey): void
   /** Iterates over a key range. `from` is inclusive, `to` is exclusive, and an omitted bound is open. */
   range(bounds: RowRange): Iterable<readonly [RowKey, Uint8Array]>
+  /** Releases the rows' memory and files. */
   close(): void
 }
 
@@ -38,11 +42,15 @@ export interface RowTable extends Rows {
 }
 
 export interface RowRange {
+  /** The key at which the range begins. Without it, that side is open. */
   readonly from?: RowKey | undefined
+  /** The key at which the range ends. Without it, that side is open. */
   readonly to?: RowKey | undefined
+  /** Whether the rows come in descending order. */
   readonly isReverse?: boolean | undefined
   /** `fromMs` and `toMs` limit the result to an inclusive time range, for entries that have a timestamp. */
   readonly fromMs?: number | undefined
+  /** The end of the range, inclusive, in milliseconds since 1970. */
   readonly toMs?: number | undefined
 }
 

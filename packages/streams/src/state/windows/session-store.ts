@@ -7,6 +7,7 @@ import { keyOfSessionRow, LATEST, sessionEndOf, sessionRowKey, sessionStartOf } 
 
 /** The read methods of a session store. */
 export interface ReadOnlySessionStore<K, E> {
+  /** The name of the store. */
   readonly name: string
   /** Returns the entry of the session with exactly these bounds, or null. */
   fetchSession(key: K, startMs: number, endMs: number): E | null

@@ -26,6 +26,7 @@ interface ProbedEntry<E> {
 
 /** The read methods of a window store. */
 export interface ReadOnlyWindowStore<K, E> {
+  /** The name of the store. */
   readonly name: string
   /** Returns the entry of the window that starts at `startMs`, or null. */
   fetch(key: K, startMs: number): E | null

@@ -29,6 +29,7 @@ export interface SessionStoreOptions<K, V> extends StoreOptions<K, V> {
 export interface WindowStoreOptions<K, V> extends StoreOptions<K, V> {
   /** How long a window is retained after its start. */
   readonly retention: Duration
+  /** The length of each window. */
   readonly size: Duration
   /** Keeps several entries for one key and timestamp instead of overwriting. Default: false. */
   readonly hasDuplicates?: boolean | undefined
