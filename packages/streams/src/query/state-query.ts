@@ -93,7 +93,7 @@ export class StateQueryResult<R> {
 
 export function runQuery<R>(view: InstanceView, request: StateQueryRequest<R>): StateQueryResult<R> {
   const { store } = request
-  rejectMisspelt('query', request, ['store', 'query', 'partitions', 'positionBound', 'requireActive'])
+  rejectMisspelt('query', request, ['store', 'query', 'partitions', 'positionBound', 'requireActive', 'isolationLevel'])
   if ('isolationLevel' in request && /^read.committed$/i.test(String(request.isolationLevel)))
     throw new StreamsError('config', `isolationLevel: ${NO_COMMITTED_READS}`)
   const { isGlobal } = requireStore(view, store)

@@ -37,16 +37,17 @@ export function readLocally(view: InstanceView, request: StoreRequest, partition
 }
 
 function entriesOf(store: StateStore, request: StoreRequest): Entries<unknown, unknown> | undefined {
-  const { key, fromMs, toMs } = request
+  const { key, lower, upper, order, fromMs, toMs, asOf } = request
+  const range = { key, lower, upper, order, fromMs, toMs }
   const { kind, hasTimestamps } = request.store
-  if (kind === 'window' || kind === 'session') return windowRangeQuery(request).run(store)
-  if (key === undefined) return (hasTimestamps ? timestampedRangeQuery(request) : rangeQuery(request)).run(store)
+  if (kind === 'window' || kind === 'session') return windowRangeQuery(range).run(store)
+  if (key === undefined) return (hasTimestamps ? timestampedRangeQuery(range) : rangeQuery(range)).run(store)
   if ((fromMs ?? toMs) !== undefined)
-    return multiVersionedKeyQuery(key, request)
+    return multiVersionedKeyQuery(key, range)
       .run(store)
       ?.map((version) => [key, version])
   const newest = hasTimestamps ? timestampedKeyQuery(key) : keyQuery(key)
-  const entry = (kind === 'versioned' ? versionedKeyQuery(key, request) : newest).run(store)
+  const entry = (kind === 'versioned' ? versionedKeyQuery(key, { asOf }) : newest).run(store)
   return entry === null ? [] : [[key, entry]]
 }
 
