@@ -1,10 +1,9 @@
 import type { SourceContext } from '@ottla/connect'
+import { probeBrokers } from '@ottla/connect/internal/probe-brokers'
 import { messageOf, pause } from '@ottla/connect/parts'
-import { endsWithin } from '@ottla/platform'
 import type { Flow } from './flow.ts'
 
 const PROBE_EVERY_MS = 3_000
-const PROBE_TIMEOUT_MS = 8_000
 
 /** Shows an outage of the source cluster in a task's status. A consumer returns no records then, as it does for an idle topic. */
 export async function probeSource(flow: Flow, context: SourceContext): Promise<void> {
@@ -14,11 +13,7 @@ export async function probeSource(flow: Flow, context: SourceContext): Promise<v
   for (;;) {
     await pause(clock, PROBE_EVERY_MS, signal)
     if (signal.aborted || client.cluster.isClosed) return
-    const asking = client.anyConnection().then((connection) => client.metadata.refresh(connection, []))
-    const problem = await endsWithin(clock, PROBE_TIMEOUT_MS, asking).then(
-      (hasEnded) => (hasEnded ? undefined : 'it does not respond'),
-      messageOf,
-    )
+    const problem = await probeBrokers(client, clock).then(() => undefined, messageOf)
     // One failure can be that of a single broker.
     context.reportWait?.(hasFailed && problem ? `cannot read from the cluster ${aliases.source}: ${problem}` : null)
     hasFailed = problem !== undefined

@@ -1,6 +1,7 @@
 import { Client, type ClientOptions, type SettingsByOwner, settingsByOwner } from '@ottla/client'
 import { ConfigError } from '@ottla/connect-data'
 import type { Platform } from '@ottla/platform'
+import { parseJaasConfig } from '@ottla/security/server'
 import { type Properties, parseConfig } from '../config/config-def.ts'
 import { definedEntries, withPrefix } from '../config/properties.ts'
 import { clientDefaults, withDefaults } from '../settings/defaults.ts'
@@ -90,6 +91,27 @@ export class Clients {
     }
   }
 
+  /** Names a client's login for a message. Only a password login and Kerberos have the user in their settings. */
+  describeLogin(role: ClientRole, connector: Properties): string {
+    if (this.#options.shared !== undefined) return "the login of the worker's client"
+    const { client } = this.settings(role, connector)
+    const protocol = protocolOf(client)
+    if (protocol === 'PLAINTEXT') return 'no login, which makes it the user ANONYMOUS'
+    if (protocol === 'SSL') return 'the user of its client certificate, or ANONYMOUS if it has none'
+    const jaas = client['sasl.jaas.config']
+    const options = jaas === undefined ? undefined : parseJaasConfig(jaas).options
+    if (options?.get('tokenauth')?.toLowerCase() === 'true') return 'the login of the owner of its delegation token'
+    const user = options?.get('username') ?? options?.get('principal')
+    return user === undefined ? `its ${client['sasl.mechanism']} login` : `the login of the user ${user}`
+  }
+
+  /** Whether the worker has TLS or SASL, but a connector's client has neither. */
+  lacksWorkersLogin(role: ClientRole, connector: Properties): boolean {
+    const { shared, properties } = this.#options
+    if (shared !== undefined || protocolOf(this.#sort(properties).client) === 'PLAINTEXT') return false
+    return protocolOf(this.settings(role, connector).client) === 'PLAINTEXT'
+  }
+
   /** Returns the reason why the override policy forbids a client setting, or undefined if it is allowed. */
   overrideProblem(name: string): string | undefined {
     const policy = policyName(this.#config['connector.client.config.override.policy'])
@@ -112,4 +134,8 @@ export class Clients {
   #create({ client }: SettingsByOwner): Client {
     return new Client({ ...(client as ClientOptions), platform: this.#options.platform })
   }
+}
+
+function protocolOf(settings: SettingsByOwner['client']): string {
+  return settings['security.protocol']?.trim().toUpperCase() ?? 'PLAINTEXT'
 }

@@ -1,4 +1,4 @@
-import type { Producer, ProducerOptions } from '@ottla/client'
+import type { Client, Producer, ProducerOptions } from '@ottla/client'
 import { isRetriableError } from '@ottla/client'
 import { type CallContext, isThenable, RunningCall } from '@ottla/client/internal/user-code'
 import { RetriableError } from '@ottla/connect-data'
@@ -8,6 +8,7 @@ import type { TaskContext, WorkerProvided } from '../define/connector.ts'
 import { parseTaskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import { NEVER_GIVE_UP } from '../storage/topic-log.ts'
+import { BrokerAccess } from './broker-access.ts'
 import type { ClientLease, ClientRole, Clients } from './clients.ts'
 import { type Diagnosis, diagnose, type LoginScope, OutagePolicy } from './outage-policy.ts'
 import type { Plugins } from './plugins.ts'
@@ -49,6 +50,7 @@ export class TaskScope {
   readonly gaps: TaskGaps
   readonly policy: OutagePolicy
   readonly waits: TaskWaits
+  readonly brokers = new BrokerAccess(this)
   /** Notified when the task is paused, resumed or stopped. */
   readonly changes = new Changes()
   isPaused = false
@@ -243,7 +245,16 @@ export class TaskScope {
     this.signal.throwIfAborted()
     const lease = this.clients.lease(role, this.spec.connector, { 'client.id': this.clientId(role), ...defaults })
     this.onClose(lease.release)
+    this.brokers.add(role, lease.client)
     return lease
+  }
+
+  async withAdmin(purpose: string, work: (client: Client) => Promise<unknown>): Promise<void> {
+    try {
+      await this.clients.withAdmin(this.spec.connector, this.clientId(purpose), work)
+    } catch (error) {
+      throw this.brokers.explain('admin', error)
+    }
   }
 
   /**

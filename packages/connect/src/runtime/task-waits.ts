@@ -9,7 +9,7 @@ export interface Wait {
 }
 
 /** The parts of a task that can wait. If several do, the status has the reason of the first. */
-const WAITERS = ['connector', 'call', 'converter', 'flush', 'order'] as const
+const WAITERS = ['connector', 'call', 'converter', 'flush', 'order', 'consumer', 'producer'] as const
 /** Short waits for the records of other partitions are normal. */
 const ORDER_QUIET_MS = 10_000
 
@@ -27,6 +27,10 @@ export class TaskWaits {
 
   get isWaiting(): boolean {
     return this.#reported !== undefined
+  }
+
+  has(waiter: (typeof WAITERS)[number]): boolean {
+    return this.#waits.has(waiter)
   }
 
   /** Starts or continues a wait, or ends it if there is no reason. */

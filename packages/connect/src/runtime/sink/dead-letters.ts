@@ -1,6 +1,7 @@
-import type { ConsumedRecord, Producer } from '@ottla/client'
+import type { Client, ConsumedRecord, Producer } from '@ottla/client'
 import { ConnectError } from '@ottla/connect-data'
 import { messageOf, shorten } from '@ottla/platform'
+import { KafkaError } from '@ottla/protocol'
 import { parseConfig } from '../../config/config-def.ts'
 import { sinkSettings } from '../../settings/connector-settings.ts'
 import { ensureTopic } from '../../storage/ensure-topic.ts'
@@ -16,21 +17,40 @@ export type WriteDeadLetter = (failure: Failure<ConsumedRecord>) => Promise<void
 
 /** Opens the dead letter queue, creating its topic if needed. Returns undefined if the sink has none. */
 export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter | undefined> {
-  const { spec, clients, counters } = scope
+  const { spec, brokers, counters } = scope
   const config = parseConfig(sinkSettings, spec.connector)
   const name = config['errors.deadletterqueue.topic.name']
   if (name === '') return undefined
-  await clients.withAdmin(spec.connector, scope.clientId('dlq-adminclient'), async (client) => {
+  await scope.withAdmin('dlq-adminclient', async (client) => {
     const replicasMax =
       spec.connector[REPLICAS] === undefined ? (await client.admin.cluster.describe()).brokers.length : Infinity
     const replicationFactor = Math.min(config[REPLICAS], replicasMax)
     await ensureTopic(client, { name, partitions: 1, replicationFactor }, REPLICAS)
   })
   const producer: Producer = scope.producer({ 'client.id': scope.clientId('dlq-producer'), 'linger.ms': '0' })
+  // Without the first check, a missing login or ACL would show only at the first bad record.
+  let isChecked = false
+  let pendingCount = 0
+  let hasWritten = false
+  brokers.watch('producer', {
+    effect: `the sink cannot write dead letters to ${name}, so a bad record stops it`,
+    isInDoubt: () => {
+      isChecked ||= hasWritten
+      const isStalled = pendingCount > 0 && !hasWritten
+      hasWritten = false
+      return !isChecked || isStalled
+    },
+    inspect: async (client) => {
+      await checkWritable(client, name)
+      isChecked = true
+      return undefined
+    },
+  })
   return async (failure) => {
     const { key, value, headers, timestampMs } = failure.item
     const context = config['errors.deadletterqueue.context.headers.enable'] ? contextHeaders(scope, failure) : []
     counters.add('deadLetters')
+    pendingCount += 1
     try {
       await producer.send(name, {
         key,
@@ -38,12 +58,26 @@ export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter
         headers: [...headers, ...context],
         timestampMs: timestampMs < 0 ? undefined : timestampMs,
       })
+      hasWritten = true
       scope.host.noteDeadLetter(shorten(redact(messageOf(failure.error), spec.secrets), REASON_LENGTH_MAX))
     } catch (cause) {
       counters.add('deadLetterFailures')
-      throw new ConnectError(`a dead letter could not be written to ${name}: ${messageOf(cause)}`, { cause })
+      const error = new ConnectError(`a dead letter could not be written to ${name}: ${messageOf(cause)}`, { cause })
+      throw brokers.explain('producer', error)
+    } finally {
+      pendingCount -= 1
     }
   }
+}
+
+/** Throws if the brokers say that the client may not write to the topic. */
+async function checkWritable({ admin }: Client, name: string): Promise<void> {
+  const [topic] = await admin.topics.describe([name], { includeAuthorizedOperations: true })
+  const isDenied =
+    topic!.error === undefined
+      ? topic!.authorizedOperations?.includes('write') === false
+      : topic!.error.errorName === 'TOPIC_AUTHORIZATION_FAILED'
+  if (isDenied) throw new KafkaError('TOPIC_AUTHORIZATION_FAILED', `the brokers deny access to the topic ${name}`)
 }
 
 function contextHeaders({ spec }: TaskScope, { item, stage, error }: Failure<ConsumedRecord>) {

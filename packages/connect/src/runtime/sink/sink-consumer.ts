@@ -3,6 +3,7 @@ import { parseConfig } from '../../config/config-def.ts'
 import type { PartitionOffset, TopicPartition } from '../../define/connector.ts'
 import { JavaPattern } from '../../java-formats.ts'
 import { sinkSettings } from '../../settings/connector-settings.ts'
+import type { Watch } from '../broker-access.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { pause } from '../waiting.ts'
 import { SinkLog } from './sink-log.ts'
@@ -13,6 +14,9 @@ type ConsumerPosition = PartitionOffset & { readonly leaderEpoch: number }
 /** The default session timeout of a worker. */
 const SESSION_MS = 10_000
 const RETRY_MS = 100
+/** A rebalance that takes longer than this is reported. */
+const JOIN_QUIET_MS = 20_000
+const LONG_CALL_MS = 1_000
 const QUEUE_RECORDS_MAX = 500
 const QUEUE_BYTES_MAX = 1024 * 1024
 
@@ -73,6 +77,7 @@ export class SinkConsumer {
       onLost: options.onLost,
     })
     scope.onClose(() => this.consumer.close({ timeoutMs: 0 }))
+    scope.brokers.watch('consumer', this.#createWatch())
   }
 
   /** The open partitions that are still assigned. The consumer drops a lost partition before the task has closed it. */
@@ -91,7 +96,7 @@ export class SinkConsumer {
       return await this.consumer.poll({ timeoutMs })
     } catch (error) {
       if (isRetriableError(error)) logger.warn({ error }, 'could not read records; retrying')
-      else this.#scope.fail(error)
+      else this.#scope.fail(this.#scope.brokers.explain('consumer', error))
       await pause(clock, RETRY_MS, signal)
       return []
     }
@@ -116,7 +121,27 @@ export class SinkConsumer {
       return { ...partition, leaderEpoch, offset: await this.#scope.retrying(() => this.consumer.position(partition)) }
     } catch (error) {
       if (error instanceof ClientError && error.kind === 'invalid-state' && this.isLeaving(partition)) return undefined
-      throw error
+      throw this.#scope.brokers.explain('consumer', error)
+    }
+  }
+
+  #createWatch(): Watch {
+    const { clock, counters } = this.#scope
+    let joinedMs = clock.now()
+    return {
+      effect: 'the sink cannot read its topics',
+      isInDoubt: () => {
+        const { reason } = this.consumer.health()
+        const callSinceMs = counters.get('callSinceMs')
+        // A rebalance waits for the task's own calls, and the worker reports a long one by its name.
+        if (reason !== 'group' || (callSinceMs > 0 && callSinceMs < clock.now() - LONG_CALL_MS)) joinedMs = clock.now()
+        return reason === 'starting' || reason === 'group' || reason === 'topic' || reason === 'broker'
+      },
+      inspect: () => {
+        const { reason, message } = this.consumer.health()
+        if (reason === 'broker') return message
+        return reason === 'group' && clock.now() - joinedMs >= JOIN_QUIET_MS ? `it is still ${message}` : undefined
+      },
     }
   }
 

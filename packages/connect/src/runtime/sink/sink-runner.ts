@@ -96,8 +96,9 @@ export class SinkRunner implements SinkParts {
 
   /** An empty batch shows that the task has caught up only if it could have had records. */
   #noteProgress(last: SinkRecord | undefined): void {
-    const { clock, counters, isPaused } = this.scope
+    const { clock, counters, isPaused, waits } = this.scope
     const { all } = this.partitions
+    if (last === undefined && waits.has('consumer')) return
     if (last !== undefined) counters.set('caughtUpToMs', last.timestamp ?? clock.now())
     else if (!isPaused && all.length > 0 && !all.some((state) => state.isPaused || state.queue.length > 0))
       counters.set('caughtUpToMs', clock.now())

@@ -140,11 +140,10 @@ export class BatchSender {
   }
 
   async #prepareTopic(name: string): Promise<void> {
-    const { host, clients, spec } = this.#scope
-    host.usedTopic(name)
+    this.#scope.host.usedTopic(name)
     if (this.#newTopic === undefined || this.#knownTopics.has(name)) return
     const topic = this.#newTopic(name)
-    await clients.withAdmin(spec.connector, this.#scope.clientId('adminclient'), (client) =>
+    await this.#scope.withAdmin('adminclient', (client) =>
       ensureTopic(client, topic, 'topic.creation.default.replication.factor, or that of its group'),
     )
     this.#knownTopics.add(name)
@@ -192,9 +191,8 @@ export class BatchSender {
   /** Throws unless the error can be tolerated. */
   #toleranceFor(topic: string, error: unknown, advice = () => ''): Tolerance<SourceRecord> {
     if (isSkipped(error, this.#tolerance)) return this.#tolerance!
-    throw new ConnectError(`a record could not be written to ${topic}: ${messageOf(error)}${advice()}`, {
-      cause: error,
-    })
+    const message = `a record could not be written to ${topic}: ${messageOf(error)}${advice()}`
+    throw this.#scope.brokers.explain('producer', new ConnectError(message, { cause: error }))
   }
 
   /** Says which limit a record exceeds and what to change. Returns an empty string if the error has another cause. */

@@ -41,7 +41,9 @@ export class ExactlyOnce implements Delivery {
    */
   static async open(scope: TaskScope, producerDefaults: Properties): Promise<ExactlyOnce> {
     const delivery = new ExactlyOnce(scope, producerDefaults)
-    await delivery.#producer.begin()
+    await delivery.#producer.begin().catch((error: unknown) => {
+      throw scope.brokers.explain('producer', error)
+    })
     // Check that this task has not been replaced by newer tasks. If it stalled before `begin`, it had no producer yet
     // and so could not be fenced. It would now write at the same time as the tasks that replaced it.
     await scope.host.checkCurrent()

@@ -22,6 +22,7 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
     spec.transactionalId === undefined
       ? new AtLeastOnce(scope, producerDefaults, tolerance)
       : await ExactlyOnce.open(scope, producerDefaults)
+  watchProducer(scope)
   const context: SourceContext = {
     ...scope.context,
     offsetOf: (partition) => host.readOffset(partition),
@@ -66,6 +67,18 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
   }
   if (!scope.isClosed) await scope.attempt('last commit', () => delivery.end())
   await scope.attempt('stop', () => scope.call('stop', () => task.stop?.()))
+}
+
+function watchProducer({ brokers, counters }: TaskScope): void {
+  let written = 0
+  brokers.watch('producer', {
+    effect: 'the brokers do not acknowledge its records',
+    isInDoubt: () => {
+      const before = written
+      written = counters.get('written')
+      return written === before && counters.get('active') > 0
+    },
+  })
 }
 
 async function* polls(
