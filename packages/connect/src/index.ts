@@ -65,6 +65,8 @@ export type {
 export { defineSink, defineSource, defineTransform } from './define/define.ts'
 export type { RecordChanges, TransformResult, TransformTask } from './define/record-mapper.ts'
 export type { SettingsOf, SettingsShape } from './define/settings.ts'
+export type { TrackingSinkContext, TrackingSinkDefinition } from './define/tracking-sink.ts'
+export { defineTrackingSink } from './define/tracking-sink.ts'
 export type {
   Converter,
   ConverterPlugin,

@@ -44,9 +44,9 @@ export interface SinkRecord<K = ConnectValue, V = ConnectValue> extends ConnectR
    * restore has lost. Only a task with `identifiesByOffset` gets it.
    */
   readonly incarnation?: string
-  /** The record before conversion. Only a sink with `tracksPositions` gets it. */
+  /** The record before conversion. Only a sink from `defineTrackingSink` gets it. */
   readonly consumed?: ConsumedRecord
-  /** The error of a converter or transform, in which case the key and the value are null. See `tracksPositions`. */
+  /** The error of a converter or transform, in which case the key and the value are null. See `defineTrackingSink`. */
   readonly error?: Error
 }
 

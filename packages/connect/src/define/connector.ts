@@ -175,12 +175,9 @@ export interface SinkPlugin extends ConnectorPlugin {
    * be repeated. The worker then never splits a batch, and a DataError fails the task.
    */
   readonly handlesFailures?: boolean
-  /**
-   * Whether the sink stores its positions in its target, and so has to account for every offset. Its tasks read only
-   * committed records, get `context.reader`, and also get the records on which a converter or transform has failed.
-   */
+  /** Whether the sink stores its positions in its target. Use `defineTrackingSink`, which sets it. */
   readonly tracksPositions?: boolean
-  /** With `tracksPositions`: whether the tasks take schemaless JSON unparsed, and call `reader.parse` if they need its value. */
+  /** Whether the tasks take schemaless JSON unparsed. Use the option of `defineTrackingSink`, which sets it. */
   readonly parsesJson?: boolean
   /** Starts one task with a config that `taskConfigs` returned. An error fails the task. */
   startTask(properties: Properties, context: SinkContext): Promise<SinkTask>
@@ -278,7 +275,7 @@ export interface AlteredOffset extends TopicPartition {
   readonly offset: number | null
 }
 
-/** The view that a sink with `tracksPositions` has of its consumer. */
+/** The view that a sink from `defineTrackingSink` has of its consumer. */
 export interface SinkReader {
   /** The consumer's client, for questions about its topics. */
   readonly client: Client
@@ -312,7 +309,7 @@ export interface RepairedGaps {
 
 /** The context of a sink task, through which it controls its consumer and reports bad records. */
 export interface SinkContext extends TaskContext {
-  /** Present only for a sink with `tracksPositions`. */
+  /** Present only for a sink from `defineTrackingSink`. */
   readonly reader?: SinkReader
   /** Whether tasks may get no more records until this one commits. A `preCommit` that waits for a record must then give up. */
   isAwaited?(): boolean

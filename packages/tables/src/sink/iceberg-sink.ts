@@ -1,15 +1,24 @@
-import { ConfigError, defineSink, type SinkContext, type SinkPlugin, type SinkTask } from '@ottla/connect'
+import {
+  ConfigError,
+  defineTrackingSink,
+  type SinkPlugin,
+  type SinkTask,
+  type TrackingSinkContext,
+} from '@ottla/connect'
 import { BUILT_IN_VERSION } from '@ottla/connect/parts'
 import { findCatalogProblems } from '../catalog/settings.ts'
 import { apacheSink, sinkSettings } from './settings.ts'
 import { findSinkProblems, resolveConfig, type SinkConfig } from './sink-config.ts'
 
-export function defineIcebergSink(start: (config: SinkConfig, context: SinkContext) => Promise<SinkTask>): SinkPlugin {
-  const plugin = defineSink({
+export function defineIcebergSink(
+  start: (config: SinkConfig, context: TrackingSinkContext) => Promise<SinkTask>,
+): SinkPlugin {
+  return defineTrackingSink({
     name: 'IcebergSink',
     aliases: ['org.apache.iceberg.connect.IcebergSinkConnector'],
     version: BUILT_IN_VERSION,
     settings: sinkSettings,
+    parsesJson: true,
     defaults: {
       'safe-v1': {
         'tables.on.gap': { value: 'stop', risk: 'A table goes on without the records that it has missed.' },
@@ -35,7 +44,6 @@ export function defineIcebergSink(start: (config: SinkConfig, context: SinkConte
       return start(config, context)
     },
   })
-  return { ...plugin, tracksPositions: true, parsesJson: true }
 }
 
 /** The sink that writes topics to Apache Iceberg tables, exactly once. */

@@ -3,10 +3,10 @@ import {
   ConnectError,
   type PartitionOffset,
   RetriableError,
-  type SinkContext,
   type SinkRecord,
   type SinkTask,
   type TopicPartition,
+  type TrackingSinkContext,
 } from '@ottla/connect'
 import { AssertionError, assert, backoffAfter, messageOf, OUTAGE_BACKOFF } from '@ottla/platform'
 import { RemoteStorageError } from '@ottla/tiered-storage'
@@ -25,7 +25,7 @@ const keyOf = ({ topic, partition }: TopicPartition) => `${topic}-${partition}`
 /** Starts and ends sessions, and decides when they commit. */
 export class IcebergTask implements SinkTask {
   readonly #config: SinkConfig
-  readonly #context: SinkContext
+  readonly #context: TrackingSinkContext
   readonly #warehouse: Warehouse
   readonly #checkpoints = new Map<string, Checkpoint>()
   #session: Session | undefined
@@ -38,9 +38,7 @@ export class IcebergTask implements SinkTask {
   #failureCount = 0
   #sessionSinceMs = 0
 
-  constructor(config: SinkConfig, context: SinkContext, warehouse: Warehouse) {
-    if (context.reader === undefined)
-      throw new ConnectError('this version of the worker cannot run the Iceberg sink; upgrade it')
+  constructor(config: SinkConfig, context: TrackingSinkContext, warehouse: Warehouse) {
     // The requests of many tables are in flight at once, and each listens to this signal.
     setMaxListeners(0, context.signal)
     this.#config = config
@@ -54,7 +52,7 @@ export class IcebergTask implements SinkTask {
 
   async open(partitions: readonly TopicPartition[]): Promise<void> {
     for (const partition of partitions)
-      this.#checkpoints.set(keyOf(partition), { ...partition, offset: this.#context.reader!.position(partition) })
+      this.#checkpoints.set(keyOf(partition), { ...partition, offset: this.#context.reader.position(partition) })
     await this.#finishSession()
   }
 
@@ -62,7 +60,7 @@ export class IcebergTask implements SinkTask {
     if (this.#failure !== undefined) throw this.#failure
     if (this.#checkpoints.size === 0) return this.#clearFailures()
     // The commit saves the buffered records, which the log may no longer have.
-    if (this.#context.reader!.lostPositions().length > 0 || this.#session?.isCrowded) await this.#finishSession()
+    if (this.#context.reader.lostPositions().length > 0 || this.#session?.isCrowded) await this.#finishSession()
     try {
       if (this.#session === undefined) await this.#startSession()
       else await this.#write(this.#session, records)
@@ -79,7 +77,7 @@ export class IcebergTask implements SinkTask {
       )
       const message = `the tables could not be written: ${messageOf(error)}`
       // The next `put` only starts a session, so its success does not end the wait.
-      this.#context.reader!.reportProblem(message)
+      this.#context.reader.reportProblem(message)
       throw new RetriableError(message, { cause: error })
     }
   }
@@ -131,7 +129,7 @@ export class IcebergTask implements SinkTask {
       this.#clearFailures()
     const isFull = sizeBytes >= this.#config.settings['tables.buffer.bytes']
     // A new table shows the topic's history at once, instead of after the first interval.
-    const isAwaited = this.#context.reader!.isAwaited()
+    const isAwaited = this.#context.reader.isAwaited()
     const catchesUp = !this.#hasCaughtUp && !isAwaited && records.length === 0 && sizeBytes > 0
     const isDue = catchesUp || isAwaited || nowMs >= this.#commitAtMs
     if (!isFull && (!isDue || session.awaitsDeletes)) return
@@ -159,7 +157,7 @@ export class IcebergTask implements SinkTask {
 
   #clearFailures(): void {
     this.#failureCount = 0
-    this.#context.reader!.reportProblem(null)
+    this.#context.reader.reportProblem(null)
   }
 
   #noteCheckpoints(session: Session): void {

@@ -2,7 +2,7 @@
 
 import type { Position } from '@ottla/client'
 import { checkPositions, gapOf, onVerdict } from '@ottla/client/parts'
-import type { SinkContext, TopicPartition } from '@ottla/connect'
+import type { TopicPartition, TrackingSinkContext } from '@ottla/connect'
 import { withTruncation } from '@ottla/connect/parts'
 import { formatGap, type Gap, gapKinds } from '@ottla/platform/gaps'
 import type { SinkSettings } from './settings.ts'
@@ -25,11 +25,11 @@ const COPY_REMEDY =
 
 /** Follows each position through its verdicts. Those outside `own` are only moved to the current log. */
 export async function followPositions(
-  context: SinkContext,
+  context: TrackingSinkContext,
   positions: readonly Position[],
   { own, onGap }: { readonly own: readonly TopicPartition[]; readonly onGap: OnGap },
 ): Promise<Checked[]> {
-  const { client, lostPositions } = context.reader!
+  const { client, lostPositions } = context.reader
   const matches = (one: TopicPartition) => (other: TopicPartition) =>
     one.topic === other.topic && one.partition === other.partition
   const results = positions.map((next) => ({ next, gaps: [] as Gap[], losses: [] as Gap[], isReplaced: false }))
@@ -74,7 +74,7 @@ export async function followPositions(
 }
 
 /** Reports the gaps that `tables.on.gap` governs, and throws if the task must stop. Returns their messages. */
-export function reportGaps(context: SinkContext, gaps: readonly Gap[], onGap: OnGap): string[] {
+export function reportGaps(context: TrackingSinkContext, gaps: readonly Gap[], onGap: OnGap): string[] {
   const advised = gaps.map((gap) =>
     onGap === 'stop'
       ? { ...gap, remedy: gap.remedy ?? `${gapKinds[gap.code].remedy}. ${REMEDY}` }

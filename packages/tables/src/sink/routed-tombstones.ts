@@ -1,4 +1,4 @@
-import type { SinkContext, SinkRecord } from '@ottla/connect'
+import type { SinkRecord, TrackingSinkContext } from '@ottla/connect'
 import { kindOfCaptured } from '@ottla/connect/internal/changes'
 import type { SinkConfig } from './sink-config.ts'
 import type { Cursor } from './source-topics.ts'
@@ -12,7 +12,7 @@ type Route = (record: SinkRecord) => readonly string[] | Error
 /** A tombstone has no route field. Finds its tables from the preceding delete event, and reports the doubtful cases. */
 export class RoutedTombstones {
   readonly #config: SinkConfig
-  readonly #context: SinkContext
+  readonly #context: TrackingSinkContext
   readonly #isRoutedBySource: boolean
   readonly #deletes = new Map<Cursor, { readonly key: Buffer; readonly tables: readonly string[] }>()
   readonly #route: Route
@@ -20,7 +20,7 @@ export class RoutedTombstones {
   /** The table of each topic's events, or null if they have several. */
   readonly #onlyTables = new Map<string, string | null>()
 
-  constructor(config: SinkConfig, context: SinkContext, route: Route) {
+  constructor(config: SinkConfig, context: TrackingSinkContext, route: Route) {
     this.#route = route
     this.#config = config
     this.#context = context
@@ -75,7 +75,7 @@ export class RoutedTombstones {
     const length = Math.min(originalOffset, REPLAYED_OFFSETS)
     const offsets = Array.from({ length }, (_, index) => originalOffset - length + index)
     for await (const given of this.#context.readAt!({ topic, partition }, offsets)) {
-      const record = this.#context.reader!.parse(given)
+      const record = this.#context.reader.parse(given)
       const tables = this.#route(record)
       if (!(tables instanceof Error)) this.#observe(record, cursor, tables)
     }

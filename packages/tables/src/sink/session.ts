@@ -116,9 +116,9 @@ export class Session {
         throw new PermanentError(describeMissingTable(writer.config))
     })
     // The topics are described after the tables were loaded, so no table can be newer than the description.
-    this.#topics = await describeTopics(context.reader!.client, this.cursors)
+    this.#topics = await describeTopics(context.reader.client, this.cursors)
     for (const { topic } of this.#route === undefined ? [] : this.#topics)
-      if (Number.isFinite(await readTombstoneRetention(context.reader!.client, topic))) this.#compacted.add(topic)
+      if (Number.isFinite(await readTombstoneRetention(context.reader.client, topic))) this.#compacted.add(topic)
     await forEachTable([...this.#writers], async ([label, writer]) => {
       const topics = this.#topics.filter(({ topic }) => this.#byTopic.get(topic)!.tables.includes(label))
       await writer.open(new TableLedger(config, 'listed', topics, this.cursors))
@@ -137,7 +137,7 @@ export class Session {
   }
 
   async write(records: readonly SinkRecord[]): Promise<void> {
-    const reader = this.#host.context.reader!
+    const reader = this.#host.context.reader
     const { stopped } = this.#core
     const parseAll = once(() => records.map(reader.parse))
     for (const cursor of this.cursors) cursor.epoch = reader.leaderEpoch?.(cursor) ?? -1
@@ -360,7 +360,7 @@ export class Session {
   async #openRouted(label: string): Promise<TableWriter> {
     const writer = this.#addWriter(label)
     await writer.load()
-    await verifyTopics(this.#host.context.reader!.client, this.#topics)
+    await verifyTopics(this.#host.context.reader.client, this.#topics)
     await writer.open(new TableLedger(this.#host.config, 'routed', this.#topics, this.cursors))
     return writer
   }

@@ -1,4 +1,4 @@
-import type { SinkContext, SinkRecord } from '@ottla/connect'
+import type { SinkRecord, TrackingSinkContext } from '@ottla/connect'
 import { TombstoneWatch } from '@ottla/connect/parts'
 import type { Gap } from '@ottla/platform/gaps'
 import type { StringMap } from '../format/metadata.ts'
@@ -20,18 +20,18 @@ export class TableCommitter {
   /** Incidents for the next commit that do not stop the table. */
   readonly notes: string[] = []
   readonly #config: SinkConfig
-  readonly #context: SinkContext
+  readonly #context: TrackingSinkContext
   readonly #ledger: TableLedger
   readonly #tombstones: TombstoneWatch
   readonly #repeats = new RepeatedEvents()
 
   /** The ledger has to be open. */
-  constructor(config: SinkConfig, context: SinkContext, ledger: TableLedger) {
+  constructor(config: SinkConfig, context: TrackingSinkContext, ledger: TableLedger) {
     this.#config = config
     this.#context = context
     this.#ledger = ledger
     this.missingDocuments = new MissingDocuments(context.platform.clock)
-    this.#tombstones = new TombstoneWatch(context.reader!.client, context, config.intervalMs)
+    this.#tombstones = new TombstoneWatch(context.reader.client, context, config.intervalMs)
     for (const cursor of ledger.cursors) this.#tombstones.open(cursor, caughtUpMsOf(ledger.progress, cursor))
   }
 
@@ -60,7 +60,7 @@ export class TableCommitter {
   async #commitBatch(table: Table, batch: RowBatch | undefined, gaps: Gap[], properties: StringMap): Promise<void> {
     const ledger = this.#ledger
     const context = this.#context
-    await verifyTopics(context.reader!.client, ledger.topics)
+    await verifyTopics(context.reader.client, ledger.topics)
     const added = (await batch?.flush()) ?? []
     const upserts = batch?.upserts
     // A restarted task begins at the same positions, so an acknowledgement covers its next commit.
@@ -84,7 +84,7 @@ export class TableCommitter {
       const advanced = withCaughtUp(ledger.advance(ledger.check(table, metadata)), times)
       // The gaps of a fenced writer mean nothing, so this comes after the check of the positions.
       const incidents = [...notes, ...reportGaps(context, gaps, this.#config.settings['tables.on.gap'])]
-      await context.reader!.flushGaps?.()
+      await context.reader.flushGaps?.()
       progress = withGaps(this.#repeats.addPositions(advanced), incidents, table.platform.clock.now())
       const deletes = (await upserts?.deleteOldRows(metadata)) ?? { added: [], removed: [] }
       return { added: [...added, ...deletes.added], removed: deletes.removed, progress, properties }

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import type { SinkContext } from '@ottla/connect'
+import type { TrackingSinkContext } from '@ottla/connect'
 import { assert, noteSituation } from '@ottla/platform'
 import { headOf, type TableMetadata } from '../format/metadata.ts'
 import { type Incident, type Progress, readProgress } from '../format/progress.ts'
@@ -52,7 +52,7 @@ export class TableLedger {
   }
 
   /** Reads the table's positions, and first commits new topics and accepted gaps. */
-  async open(table: Table | undefined, context: SinkContext): Promise<void> {
+  async open(table: Table | undefined, context: TrackingSinkContext): Promise<void> {
     const isDeadLetters = this.#role === 'dead-letters'
     // Rows that another sink has written end at the group's offsets.
     const isTakenOver =
@@ -68,7 +68,7 @@ export class TableLedger {
     } as const
     const positions = listPositions(this.progress, sources, table?.metadata['last-updated-ms'])
     const checked = await followPositions(context, positions, sources)
-    await verifyTopics(context.reader!.client, this.topics)
+    await verifyTopics(context.reader.client, this.topics)
     const progress = reconcile(this.progress, sources, checked)
     if (table !== undefined && !isDeepStrictEqual(progress, this.progress)) {
       const collect = (kind: 'gaps' | 'losses') => (isDeadLetters ? [] : checked.flatMap((one) => one[kind]))
@@ -76,7 +76,7 @@ export class TableLedger {
         ...reportGaps(context, collect('losses'), 'continue'),
         ...reportGaps(context, collect('gaps'), sources.onGap),
       ]
-      await context.reader!.flushGaps?.()
+      await context.reader.flushGaps?.()
       await table.commit((metadata) => ({
         progress: withGaps(
           reconcile(this.check(table, metadata), sources, checked),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { DataError, type SchemaAndValue, type SinkContext, type SinkRecord } from '@ottla/connect'
+import { DataError, type SchemaAndValue, type SinkRecord, type TrackingSinkContext } from '@ottla/connect'
 import { isCapturedChange, placeholderBytes } from '@ottla/connect/formats'
 import {
   type Alteration,
@@ -45,7 +45,7 @@ const EMPTY_ROW: RowChange = { kind: 'upsert', schema: null, value: null, source
 /** The parts of a session that its writers share. */
 export interface WriterHost extends Pick<TableOptions, 'catalog' | 'files'> {
   readonly config: SinkConfig
-  readonly context: SinkContext
+  readonly context: TrackingSinkContext
   readonly indexBudget: IndexBudget
   /** Aborted when the session ends. */
   readonly signal: AbortSignal
@@ -144,7 +144,7 @@ export class TableWriter {
   /** Buffers a record if the table is ready for it. Otherwise it returns false, and `write` has to be called. */
   tryWrite(record: SinkRecord): boolean {
     if (this.#batch === undefined || record.error !== undefined) return false
-    const reader = this.#host.context.reader!
+    const reader = this.#host.context.reader
     try {
       if (reader.isUnparsed(record)) return this.#batch.appendJson(record) || this.tryWrite(reader.parse(record))
       const change = this.#readChange(record)
@@ -191,7 +191,7 @@ export class TableWriter {
       const doubt = findUnfilledColumn(batch.mapper.state.schema, next.schema, change)
       if (doubt !== undefined)
         this.#host.context.reportGap?.({ ...doubt, subject: table.label, at: next.lastColumnId, remedy: '' })
-      await this.#host.context.reader!.flushGaps?.()
+      await this.#host.context.reader.flushGaps?.()
       if (await table.changeSchema(batch.base, next.schema, next.lastColumnId))
         table.platform.logger.info(
           { table: table.label, schemaId: table.metadata['current-schema-id'] },
@@ -349,7 +349,7 @@ export class TableWriter {
     const hasKeys =
       this.config.idColumns.length > 0 ||
       (key === null ? kindOfCaptured(value) === 'truncate' : isCapturedChange(value))
-    return hasKeys || (await isCompacted(this.#host.context.reader!.client, originalTopic)) ? 'upsert' : 'append'
+    return hasKeys || (await isCompacted(this.#host.context.reader.client, originalTopic)) ? 'upsert' : 'append'
   }
 
   #mappingOptions(): MappingOptions {
@@ -378,7 +378,7 @@ export class TableWriter {
       [CREATOR_PROPERTY]: context.connectorName,
       [progressPropertyOf(this.config.branch)]: JSON.stringify(this.ledger.progress),
     }
-    await verifyTopics(context.reader!.client, this.ledger.topics)
+    await verifyTopics(context.reader.client, this.ledger.topics)
     try {
       this.#attach(
         new Table(

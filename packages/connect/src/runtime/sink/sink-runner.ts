@@ -48,7 +48,7 @@ export class SinkRunner implements SinkParts {
     this.#hasMappers = pipeline.mappers.length > 0
     this.#positions = plugin.tracksPositions
       ? new TaskPositions(this, pipeline, plugin.parsesJson ?? false)
-      : new GroupPositions(this, pipeline)
+      : new GroupPositions(this, pipeline, plugin.handlesFailures ?? false)
     this.#committer = new SinkCommitter(scope, this.partitions, this.#positions)
     this.#commitAtMs = scope.clock.monotonicMs() + scope.config['offset.flush.interval.ms']
   }
@@ -66,7 +66,7 @@ export class SinkRunner implements SinkParts {
     this.#order = new KeyOrder(scope, this.input.log, this.input.consumer)
     const { partitions } = this
     this.#slot = new TaskSlot(scope, this.#plugin, partitions, this.#context())
-    this.#writer = new SinkWriter({ scope, partitions, intake: this.#positions.intake, slot: this.#slot }, this.#plugin)
+    this.#writer = new SinkWriter({ scope, partitions, positions: this.#positions, slot: this.#slot })
     await this.#slot.start()
     scope.host.started()
     while (!scope.signal.aborted) {

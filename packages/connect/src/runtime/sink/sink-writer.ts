@@ -2,11 +2,10 @@ import { type Call, CallSchedule } from '@ottla/client/internal/user-code'
 import { ConnectError, RetriableError } from '@ottla/connect-data'
 import { messageOf } from '@ottla/platform'
 import { isTimeout } from '@ottla/platform/internal/failure-details'
-import type { SinkPlugin } from '../../define/connector.ts'
 import type { SinkRecord } from '../../record.ts'
 import { delayAfter, diagnose, finalError, isBad } from '../outage-policy.ts'
 import type { TaskScope } from '../task-scope.ts'
-import type { SinkIntake } from './sink-intake.ts'
+import type { SinkPositions } from './positions/sink-positions.ts'
 import { keyOf, nameOf, type SinkPartitions } from './sink-partitions.ts'
 import type { TaskSlot } from './task-slot.ts'
 
@@ -16,7 +15,7 @@ type Item = readonly SinkRecord[]
 export interface WriterParts {
   readonly scope: TaskScope
   readonly partitions: SinkPartitions
-  readonly intake: SinkIntake
+  readonly positions: SinkPositions
   readonly slot: TaskSlot
 }
 
@@ -27,13 +26,11 @@ export class SinkWriter {
   /** Whether the task may have lost records that it had accepted, so that its last flush proves nothing. */
   isSuspect = false
   readonly #parts: WriterParts
-  readonly #plugin: SinkPlugin
   readonly #schedule: CallSchedule<Item>
   #retry: { readonly atMs: number; readonly failureCount: number } | undefined
 
-  constructor(parts: WriterParts, plugin: SinkPlugin) {
+  constructor(parts: WriterParts) {
     this.#parts = parts
-    this.#plugin = plugin
     this.#schedule = new CallSchedule<Item>({
       laneOf: () => this,
       passing: 'none',
@@ -59,7 +56,7 @@ export class SinkWriter {
   }
 
   get #handlesFailures(): boolean {
-    return Boolean(this.#plugin.handlesFailures || this.#plugin.tracksPositions)
+    return this.#parts.positions.handlesFailures
   }
 
   add(records: readonly SinkRecord[]): void {
@@ -68,7 +65,7 @@ export class SinkWriter {
 
   /** Throws if the sink would keep only one of the records that a transform has made from one. */
   checkOffsets(records: readonly SinkRecord[]): void {
-    if (!this.#plugin.tracksPositions && !this.#parts.slot.task.identifiesByOffset) return
+    if (!this.#parts.positions.needsDistinctOffsets) return
     const [first] = groupByOrigin(records).find((group) => group.length > 1) ?? []
     if (first === undefined) return
     throw new ConnectError(
@@ -165,7 +162,8 @@ export class SinkWriter {
   }
 
   async #onBad(call: Call<Item> | undefined, error: Error, isFlushed: boolean): Promise<void> {
-    const { scope, slot, intake, partitions } = this.#parts
+    const { scope, slot, partitions } = this.#parts
+    const { intake } = this.#parts.positions
     const obstacle = intake.hidesErrors
       ? 'To set such records aside, set errors.deadletterqueue.topic.name or errors.log.enable=true'
       : slot.buffering === 'preCommit' && 'A task with preCommit must pass a bad record to context.reportError'

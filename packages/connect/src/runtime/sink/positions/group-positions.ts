@@ -20,13 +20,19 @@ interface Note extends Pick<Position, 'clusterId' | 'topicId' | 'restoreEpoch' |
 export class GroupPositions implements SinkPositions {
   readonly intake: SinkIntake
   readonly consumerSettings = {}
+  readonly handlesFailures: boolean
   readonly #parts: SinkParts
   readonly #notes = new Map<string, Note>()
   #tombstones: TombstoneWatch | undefined
 
-  constructor(parts: SinkParts, pipeline: Pipeline) {
+  constructor(parts: SinkParts, pipeline: Pipeline, handlesFailures: boolean) {
     this.#parts = parts
     this.intake = new SinkIntake(parts.scope, pipeline)
+    this.handlesFailures = handlesFailures
+  }
+
+  get needsDistinctOffsets(): boolean {
+    return this.#parts.task.identifiesByOffset ?? false
   }
 
   async onOpen(states: readonly SinkPartition[]): Promise<void> {

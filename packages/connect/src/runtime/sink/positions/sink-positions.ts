@@ -19,6 +19,10 @@ export interface SinkParts {
 export interface SinkPositions {
   readonly intake: SinkIntake
   readonly consumerSettings: ConsumerOptions
+  /** Whether the task deals with its bad records and outages, so that the worker must not split or repeat a batch unasked. */
+  readonly handlesFailures: boolean
+  /** Whether the task would keep only one of several records that share an offset. */
+  readonly needsDistinctOffsets: boolean
   extendContext?(): Partial<SinkContext>
   /** Called for new partitions, before the task opens them. It may request seeks. */
   onOpen?(states: readonly SinkPartition[]): Promise<void>

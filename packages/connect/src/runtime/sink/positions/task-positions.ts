@@ -10,10 +10,12 @@ import type { Fetched } from '../sink-partitions.ts'
 import { ExactDecoder } from './exact-decoder.ts'
 import type { SinkParts, SinkPositions } from './sink-positions.ts'
 
-/** A sink with `tracksPositions` checks its positions itself, and has to account for every offset. */
+/** A sink from `defineTrackingSink` checks its positions itself, and has to account for every offset. */
 export class TaskPositions implements SinkPositions {
   readonly intake: CompleteIntake
   readonly consumerSettings = { 'isolation.level': 'read_committed' } as const
+  readonly handlesFailures = true
+  readonly needsDistinctOffsets = true
   readonly #parts: SinkParts
 
   constructor(parts: SinkParts, pipeline: Pipeline, parsesJson: boolean) {
