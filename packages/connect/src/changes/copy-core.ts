@@ -1,34 +1,19 @@
-import { ConnectError, DataError } from '@ottla/connect-data'
-import { pushAll, shorten } from '@ottla/platform'
+import { ConnectError } from '@ottla/connect-data'
+import { pushAll } from '@ottla/platform'
 import type { PartitionOffset, SinkContext, TopicPartition } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
 import { BlockedWrites } from './blocked-writes.ts'
 import { type Alteration, type Change, decodeAlteration, decodeChange } from './change.ts'
 import { CompactRows, isCompact, NEEDS_EVENTS } from './compact-rows.ts'
+import { type CopyRuleOptions, CopyRules, type WriteFailure } from './copy-rules.ts'
 import { positionOf } from './held-offsets.ts'
 import { MissingRows } from './missing-rows.ts'
 import { endsRead, findReadStep } from './read-steps.ts'
 import { readAlteredLayout, readReplacement } from './replacement.ts'
-import { StoppedTopics } from './stopped-topics.ts'
-import { IncompleteCopyError, TableBlockedError, TableMismatchError } from './table-mismatch.ts'
-import { type Target, TargetOwners } from './target-owners.ts'
+import type { StoppedTopics } from './stopped-topics.ts'
+import { TableBlockedError } from './table-mismatch.ts'
+import type { Target, TargetOwners } from './target-owners.ts'
 import { WaitingTopics } from './waiting-topics.ts'
-
-/**
- * What a sink's settings do with a bad record. A function keeps the record itself, or throws.
- *
- * - `report` leaves it to `errors.tolerance`. `report-if-kept` fails if no dead letter queue or error log would get it.
- * - `warn` and `ignore` skip it, and also report it if the worker tolerates errors.
- */
-export type BadRecordPolicy = 'fail' | 'report' | 'report-if-kept' | 'warn' | 'ignore' | (() => Promise<void>)
-
-/** A DataError concerns one record, a TableMismatchError its table, and any other error the task. */
-export interface WriteFailure {
-  readonly error: unknown
-  /** The table to name in the message. */
-  readonly table?: string | undefined
-  readonly onBadRecord?: BadRecordPolicy
-}
 
 /** Writes one batch. `flush` passes the failures of single records to `CopyCore.reject`; the other methods throw them. */
 export interface CopyWriter {
@@ -63,26 +48,23 @@ export interface CopyWriter {
   classify?(error: unknown, record: SinkRecord): WriteFailure
 }
 
-export interface CopyOptions {
-  /** Whether a failure of a record or a table stops only that table. */
-  readonly stopsTables?: boolean | undefined
+export interface CopyOptions extends CopyRuleOptions {
   readonly missingRowTimeoutMs?: number
   /** Whether offsets become IDs or versions. The rows of a compact record share one offset, so it is then rejected. */
   readonly identifiesByOffset?: boolean
-  /** For failures that name no policy. The default is `report-if-kept`. */
-  readonly onBadRecord?: BadRecordPolicy
 }
 
 /** The start and the end of a read take many statements. After this time, a batch lets the other tables' changes go first. */
 const CHANGING_MS_MAX = 1000
 
-/** The decisions of a sink that keeps a copy: what a record means, who may write a target, and what a failure stops. */
+/** Applies batches to one target that stores them at once, and whose positions are those of the sink's group. */
 export class CopyCore {
   readonly missing: MissingRows
   readonly blocked: BlockedWrites
   readonly owners: TargetOwners
   readonly stopped: StoppedTopics | undefined
   readonly waiting: WaitingTopics
+  readonly #rules: CopyRules
   readonly #context: SinkContext
   readonly #options: CopyOptions
   /** The records of an unfinished batch that are written or set aside. A retry of the batch skips them. */
@@ -93,16 +75,16 @@ export class CopyCore {
   constructor(context: SinkContext, options: CopyOptions = {}) {
     this.missing = new MissingRows(options.missingRowTimeoutMs ?? -1, context)
     this.blocked = new BlockedWrites(options.missingRowTimeoutMs ?? -1, context.platform.clock)
-    this.owners = new TargetOwners(context)
-    this.stopped = options.stopsTables ? new StoppedTopics(context) : undefined
+    this.#rules = new CopyRules(context, options)
+    this.owners = this.#rules.owners
+    this.stopped = this.#rules.stopped
     this.waiting = new WaitingTopics(context)
     this.#context = context
     this.#options = options
   }
 
-  async open(partitions: readonly TopicPartition[]): Promise<void> {
-    this.owners.forget()
-    await this.stopped?.open(partitions)
+  open(partitions: readonly TopicPartition[]): Promise<void> {
+    return this.#rules.open(partitions)
   }
 
   /** The task's `preCommit`. */
@@ -166,25 +148,11 @@ export class CopyCore {
     this.#settled.add(record)
   }
 
-  /** Stops the record's table, sets the record aside, or throws the error that ends the batch. */
-  async reject(
-    record: SinkRecord,
-    { error, table, onBadRecord = this.#options.onBadRecord }: WriteFailure,
-  ): Promise<void> {
-    if (!(error instanceof DataError || error instanceof TableMismatchError)) throw error
-    const position = `${record.originalTopic}-${record.originalPartition}, offset ${record.originalOffset}`
+  /** See `CopyRules.reject`. A retry of the batch then skips the record. */
+  async reject(record: SinkRecord, failure: WriteFailure): Promise<void> {
     const isRow = [...this.#expanded.values()].some((events) => events.includes(record))
-    const message = `${isRow ? `the row with ${describeKey(record)} in ` : ''}the record at ${position} cannot be written${table ? ` to ${table}` : ''}: ${error.message}`
-    const code = error instanceof IncompleteCopyError ? 'COPY_INCOMPLETE' : 'TABLE_STOPPED'
-    if (this.stopped !== undefined) await this.stopped.stop(record, message, { code })
-    else if (!(error instanceof DataError)) throw new ConnectError(message)
-    else await this.#setAside(record, new DataError(message), onBadRecord ?? 'report-if-kept')
+    await this.#rules.reject(record, failure, { isRow })
     this.settle(record)
-  }
-
-  /** Closes the gaps that the read which begins with this record repairs. */
-  async closeRepairedGaps({ originalTopic: topic, originalPartition, timestamp }: SinkRecord): Promise<void> {
-    await this.#context.closeGaps?.({ subjects: [topic, `${topic}-${originalPartition}`], beforeMs: timestamp ?? 0 })
   }
 
   /** Returns the events of a compact record, unless the writer takes its rows as they are. */
@@ -231,20 +199,9 @@ export class CopyCore {
     if (endsRead(record.headers))
       await writer.finishRead?.(record, decodeChange(record, writer.isEvent?.(record) ?? false))
     await this.waiting.finish(record)
-    if (beginsRead) await this.closeRepairedGaps(record)
+    if (beginsRead) await this.#rules.closeRepairedGaps(record)
     if (keepsRows) await this.#context.commit?.({ ...position, offset: position.offset + 1 })
     this.settle(record)
-  }
-
-  async #setAside(record: SinkRecord, error: DataError, policy: BadRecordPolicy): Promise<void> {
-    const { canReportErrors, logger, properties } = this.#context
-    if (typeof policy === 'function') return policy()
-    if (policy === 'fail' || (policy === 'report-if-kept' && !canReportErrors)) throw error
-    if (policy === 'warn' || policy === 'ignore') {
-      logger[policy === 'warn' ? 'warn' : 'debug']({ error }, 'skipped a record')
-      if (properties['errors.tolerance']?.trim().toLowerCase() !== 'all') return
-    }
-    await this.#context.reportError(record, error)
   }
 
   #admit(record: SinkRecord, writer: CopyWriter): void | Promise<void> {
@@ -270,15 +227,6 @@ export class CopyCore {
       await this.stopped?.resume(record)
     })
   }
-}
-
-function describeKey({ key }: SinkRecord): string {
-  return shorten(
-    Object.entries(key as object)
-      .map(([name, value]) => `${name} = ${value}`)
-      .join(', '),
-    200,
-  )
 }
 
 function changesTable({ headers }: SinkRecord): boolean {

@@ -9,7 +9,8 @@ export {
   compactSchemaOf,
   isCompact,
 } from './compact-rows.ts'
-export { CopyCore, type CopyWriter, type WriteFailure } from './copy-core.ts'
+export { CopyCore, type CopyWriter } from './copy-core.ts'
+export { CopyRules, type WriteFailure } from './copy-rules.ts'
 export { missingRowTimeout } from './missing-rows.ts'
 export { advanceRead, endsRead, findReadStep, type ReadStep, readStepHeader, seesWholeReads } from './read-steps.ts'
 export { alterationHeader, CASCADE_HEADER, keySchemaOf, readReplacement, type TableLayout } from './replacement.ts'

@@ -1,21 +1,10 @@
-import { readTombstoneRetention } from '@ottla/client/parts'
 import { DataError, type PartitionOffset, type SinkRecord, type TopicPartition } from '@ottla/connect'
-import {
-  CompactRows,
-  CopyCore,
-  decodeAlteration,
-  decodeChange,
-  findReadStep,
-  IncompleteCopyError,
-  isCompact,
-  kindOfCaptured,
-  readReplacement,
-  TableMismatchError,
-} from '@ottla/connect/internal/changes'
-import { assert, type Logger, minOf, once, rateLimited, shorten } from '@ottla/platform'
+import { isCompact } from '@ottla/connect/internal/changes'
+import { assert, type Logger, minOf, once, rateLimited } from '@ottla/platform'
 import { PermanentError } from '../format/permanent-error.ts'
-import { DeadLetters } from './dead-letters.ts'
 import { followPositions, reportGaps } from './position-checks.ts'
+import { RecordApplier } from './record-applier.ts'
+import { RouteChanges } from './route-changes.ts'
 import { RoutedTombstones } from './routed-tombstones.ts'
 import { compileRouter, listTables } from './router.ts'
 import { type Cursor, describeTopics, moveCursor, type SourceTopic, verifyTopics } from './source-topics.ts'
@@ -29,7 +18,6 @@ export interface Checkpoint extends PartitionOffset {
 
 const NOT_ROUTED = 'the rows of a compact record cannot be routed; set copy.record.format=events in the source'
 const ROUTED_TABLES_MAX = 1000
-const CAUSE_LENGTH_MAX = 500
 const TABLES_AT_ONCE = 32
 
 /**
@@ -52,27 +40,17 @@ export class Session {
   readonly #logger: Logger
   readonly #writers = new Map<string, TableWriter>()
   readonly #byTopic = new Map<string, { readonly cursors: Cursor[]; readonly tables: readonly string[] }>()
-  readonly #deadLetters: DeadLetters
+  readonly #applier: RecordApplier
   readonly #route: ReturnType<typeof compileRouter> | undefined
-  /** With routing: the compacted topics, and the partitions whose last record was a delete event. */
-  readonly #compacted = new Set<string>()
-  readonly #afterDelete = new Set<Cursor>()
-  /** The tables of each topic's last routed record. */
-  readonly #lastRoutes = new Map<string, readonly string[]>()
   readonly #tombstones: RoutedTombstones
-  readonly #core: CopyCore
-  /** The topics that name their tables, until a record has shown their source. */
-  readonly #unclaimed = new Set<string>()
-  #lastRejected: SinkRecord['consumed']
-  #hasReportedRoute = false
-  #topics: readonly SourceTopic[] = []
+  readonly #routeChanges: RouteChanges
 
   constructor(host: WriterHost) {
     const { config, context } = host
     this.#host = host
     this.#logger = rateLimited(context.logger, context.platform.clock, 60_000)
-    this.#core = new CopyCore(context, { stopsTables: config.onError === 'stop-table' })
-    this.#deadLetters = new DeadLetters(host)
+    this.#applier = new RecordApplier(host)
+    this.#routeChanges = new RouteChanges(host, this.#writers, () => this.#listWriters())
     this.#tombstones = new RoutedTombstones(config, context, (record) => this.#route!(record))
     this.#route =
       config.routeField === undefined
@@ -82,11 +60,14 @@ export class Session {
       .assignment()
       .map(({ topic, partition }) => ({ topic, partition, offset: 0, skippedTo: 0, epoch: -1 }))
     for (const cursor of this.cursors) {
-      if (config.tables.length === 0 && !config.isDynamic) this.#unclaimed.add(cursor.topic)
       if (!this.#byTopic.has(cursor.topic))
         this.#byTopic.set(cursor.topic, { cursors: [], tables: listTables(config, cursor.topic) })
       this.#byTopic.get(cursor.topic)!.cursors[cursor.partition] = cursor
     }
+  }
+
+  get #topics(): readonly SourceTopic[] {
+    return this.#applier.topics
   }
 
   get sizeBytes(): number {
@@ -109,20 +90,19 @@ export class Session {
   /** Opens the tables, and sets the cursors to the offsets from which the task has to read. */
   async start(checkpointOf: (partition: TopicPartition) => Checkpoint): Promise<void> {
     const { config, context } = this.#host
-    await this.#core.open(this.cursors)
+    await this.#applier.open(this.cursors)
     await forEachTable([...new Set([...this.#byTopic.values()].flatMap(({ tables }) => tables))], async (label) => {
       const writer = this.#addWriter(label)
       if (!(await writer.load()) && !writer.config.creates)
         throw new PermanentError(describeMissingTable(writer.config))
     })
     // The topics are described after the tables were loaded, so no table can be newer than the description.
-    this.#topics = await describeTopics(context.reader.client, this.cursors)
-    for (const { topic } of this.#route === undefined ? [] : this.#topics)
-      if (Number.isFinite(await readTombstoneRetention(context.reader.client, topic))) this.#compacted.add(topic)
+    this.#applier.topics = await describeTopics(context.reader.client, this.cursors)
+    if (this.#route !== undefined) await this.#routeChanges.open(this.#topics)
     await forEachTable([...this.#writers], async ([label, writer]) => {
       const topics = this.#topics.filter(({ topic }) => this.#byTopic.get(topic)!.tables.includes(label))
       await writer.open(new TableLedger(config, 'listed', topics, this.cursors))
-      if (!writer.exists) for (const topic of topics) await this.#stopIfDropped(label, topic)
+      if (!writer.exists) for (const topic of topics) await this.#applier.stopIfDropped(label, topic)
     })
     const storedOf = (cursor: Cursor) =>
       config.isDynamic
@@ -136,9 +116,10 @@ export class Session {
     }
   }
 
+  /** Moves the cursors through a batch, and passes each record to the tables that do not have it yet. */
   async write(records: readonly SinkRecord[]): Promise<void> {
     const reader = this.#host.context.reader
-    const { stopped } = this.#core
+    const applier = this.#applier
     const parseAll = once(() => records.map(reader.parse))
     for (const cursor of this.cursors) cursor.epoch = reader.leaderEpoch?.(cursor) ?? -1
     for (const given of records) {
@@ -152,25 +133,21 @@ export class Session {
         tables = narrowed instanceof Promise ? await narrowed : narrowed
       }
       moveCursor(cursor, record.originalOffset)
-      // A replacement before the stop's offset means that the topic is read again, or is a new one.
-      if (stopped?.has(cursor.topic) && (stopped.covers(record) || stopped.isRestart(record)))
-        await this.#restart(reader.parse(record), cursor, listed[0]!)
-      else if (tables instanceof Error) await this.#reject(this.#writers.get(listed[0]!), record, tables)
+      if (applier.isStopped(record)) await applier.restart(this.#writers.get(listed[0]!)!, reader.parse(record), cursor)
+      else if (tables instanceof Error) await applier.reject(this.#writers.get(listed[0]!), record, tables)
       else if (tables.length === 0) this.#logger.warn({ ...cursor }, 'skipped a record that matches no route')
       else
         for (const label of tables) {
           const writer = this.#writers.get(label) ?? (await this.#openRouted(label))
           if (cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) continue
-          if (writer.mayUpsert && isCompact(record)) await this.#writeCompact(writer, reader.parse(record))
-          else if (!this.#tryWrite(writer, record)) await this.#writeSlowly(writer, reader.parse(record), parseAll())
-          const rejecting = writer.isInRead ? this.#countStep(writer, record) : undefined
-          if (rejecting !== undefined) await rejecting
+          const applying = applier.apply(writer, record, parseAll)
+          if (applying !== undefined) await applying
         }
       if (this.#route !== undefined && record.key !== null && !(tables instanceof Error)) {
-        if (this.#host.config.isDynamic) this.#reportSkippedTombstone(record, cursor)
+        if (this.#host.config.isDynamic) this.#routeChanges.reportSkippedTombstone(record, cursor)
         // A rejected record replaces nothing, so the earlier row stays.
-        if (record.value !== null && record.consumed !== this.#lastRejected)
-          this.#evictFromOthers(record, cursor, tables)
+        if (record.value !== null && !applier.isLastRejected(record))
+          this.#routeChanges.evictFromOthers(record, cursor, tables)
       }
       cursor.offset += 1
     }
@@ -178,7 +155,7 @@ export class Session {
   }
 
   async commit(): Promise<void> {
-    await this.#deadLetters.commit()
+    await this.#applier.deadLetters.commit()
     await forEachTable([...this.#writers.values()], (writer) => writer.commit())
   }
 
@@ -206,157 +183,6 @@ export class Session {
     }
   }
 
-  /** A record replaces its key's row in other tables only if the key is known to identify one thing in the topic. */
-  #evictFromOthers(record: SinkRecord, cursor: Cursor, routed: readonly string[]): void {
-    const { routeField, isDynamic, tables, listsOneTopic, settings } = this.#host.config
-    if (settings['tables.on.route.change'] === 'keep') return
-    const kind = kindOfCaptured(record.value)
-    const replaces = kind ? routeField?.startsWith('after.') && kind !== 'delete' : this.#compacted.has(cursor.topic)
-    if (!replaces) return
-    const earlier = this.#lastRoutes.get(cursor.topic) ?? (listsOneTopic ? tables : [])
-    this.#lastRoutes.set(cursor.topic, routed)
-    for (const label of isDynamic ? earlier : tables) {
-      const writer = this.#writers.get(label)!
-      if (routed.includes(label) || cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) continue
-      if (writer.evict(record) || this.#hasReportedRoute || !earlier.includes(label)) continue
-      this.#hasReportedRoute = true
-      this.#host.context.reportGap?.({
-        code: 'KEY_NOT_UNIQUE',
-        subject: cursor.topic,
-        detail: `${cursor.topic} has several routes, and a key whose ${routeField} changes keeps its old row in a table such as ${label}`,
-        remedy:
-          'To accept that, set tables.on.route.change=keep. Otherwise, rebuild the tables with tables.on.route.change=move, iceberg.tables, tables.metadata.column and no transform of the key',
-      })
-    }
-  }
-
-  #reportSkippedTombstone({ value }: SinkRecord, cursor: Cursor): void {
-    const isRedundant = this.#afterDelete.delete(cursor)
-    if (kindOfCaptured(value) === 'delete') this.#afterDelete.add(cursor)
-    if (value !== null || isRedundant) return
-    const { config, context } = this.#host
-    const { mode, idColumns } = config.tableOf(config.defaultTableOf(cursor.topic))
-    const upserts = mode === 'auto' ? idColumns.length > 0 || this.#compacted.has(cursor.topic) : mode === 'upsert'
-    if (!upserts && !this.#listWriters().some(({ isUpsert }) => isUpsert)) return
-    context.reportGap?.({
-      code: 'CHANGE_NOT_APPLIED',
-      subject: cursor.topic,
-      at: `${cursor.partition} ${cursor.offset}`,
-      detail: `dynamic routing finds no table for the tombstone at offset ${cursor.offset} of ${cursor.topic}-${cursor.partition}, so deleted rows stay`,
-      remedy: 'List the tables in iceberg.tables instead, and send the tombstones again',
-    })
-  }
-
-  /** Skips a record of a stopped table, unless it replaces the table. */
-  async #restart(record: SinkRecord, cursor: Cursor, label: string): Promise<void> {
-    const stopped = this.#core.stopped!
-    if (!stopped.isRestart(record)) return
-    const writer = this.#writers.get(label)!
-    if (cursor.offset < (writer.ledger.offsetOf(cursor) ?? 0)) return
-    // The table's position has to pass the skipped records before a restarted task stops skipping them.
-    await writer.commit()
-    await stopped.resume(record)
-    await this.#writeSlowly(writer, record, [])
-    await this.#countStep(writer, record)
-  }
-
-  async #noteRead({ exists, config }: TableWriter, record: SinkRecord): Promise<void> {
-    const { topic, topicId } = this.#topicOf(record.originalTopic)
-    const isRead = findReadStep(record.headers) !== undefined
-    if (isRead) await this.#core.closeRepairedGaps(record)
-    // The user may drop the empty table that remains of a dropped one.
-    await this.#host.context.notes?.store(`copy-${topic}`, { label: isRead && exists ? config.label : null, topicId })
-  }
-
-  /** The topic may no longer have the read that filled the table, so a new table has to begin with a read too. */
-  async #stopIfDropped(label: string, { topic, topicId }: SourceTopic): Promise<void> {
-    const { stopped } = this.#core
-    if (stopped === undefined || stopped.has(topic)) return
-    const note = await this.#host.context.notes?.read(`copy-${topic}`)
-    if (note?.label === label && note.topicId === topicId)
-      await stopped.stop({ originalTopic: topic, originalOffset: 0 }, `${label} was dropped`, {
-        code: 'COPY_INCOMPLETE',
-      })
-  }
-
-  #countStep(writer: TableWriter, record: SinkRecord): Promise<void> | void {
-    try {
-      if (!this.#core.stopped?.covers(record)) writer.countStep(record)
-    } catch (error) {
-      if (!(error instanceof IncompleteCopyError)) throw error
-      return this.#core.reject(record, { error })
-    }
-  }
-
-  #tryWrite(writer: TableWriter, record: SinkRecord): boolean {
-    return !(writer.mayUpsert && this.#unclaimed.has(record.originalTopic)) && writer.tryWrite(record)
-  }
-
-  /** A commit between two rows has the position before the record. Repeating its first rows is harmless with upserts. */
-  async #writeCompact(writer: TableWriter, record: SinkRecord): Promise<void> {
-    if (record.error !== undefined) return this.#reject(writer, record, record.error)
-    let events: SinkRecord[]
-    try {
-      events = new CompactRows(record).expand()
-    } catch (error) {
-      if (error instanceof DataError) return this.#reject(writer, record, error)
-      throw error
-    }
-    for (const event of events) {
-      if (this.#tryWrite(writer, event)) continue
-      await this.#writeSlowly(writer, event, events)
-      if (this.#core.stopped?.covers(record)) return
-    }
-  }
-
-  async #writeSlowly(writer: TableWriter, record: SinkRecord, neighbours: readonly SinkRecord[]): Promise<void> {
-    if (record.error !== undefined) return this.#reject(writer, record, record.error)
-    try {
-      if (await this.#claim(writer, record)) await writer.write(record, neighbours)
-      if (readReplacement(record.headers) !== undefined) await this.#noteRead(writer, record)
-    } catch (error) {
-      if (error instanceof DataError) return this.#reject(writer, record, error)
-      if (!(error instanceof PermanentError || error instanceof TableMismatchError)) throw error
-      if (!this.#core.stopped) throw error instanceof PermanentError ? error : new PermanentError(error.message)
-      await this.#reject(writer, record, error)
-    }
-  }
-
-  async #claim({ config, exists, mayUpsert }: TableWriter, record: SinkRecord): Promise<boolean> {
-    const topic = record.originalTopic
-    if (mayUpsert && this.#unclaimed.has(topic) && kindOfCaptured(record.value)) {
-      const target = { id: config.label, inspect: async () => (exists ? 'present' : 'absent') }
-      // A change of columns has no row to decode, but it needs the table as a row does.
-      const alteration = decodeAlteration(record)
-      const change = alteration === undefined ? decodeChange(record) : ({ ...alteration, kind: 'upsert' } as const)
-      if (!(await this.#core.owners.claim(this.#host.config.nameOf(topic), target, record, change))) return false
-    }
-    if (record.value !== null) this.#unclaimed.delete(topic)
-    return true
-  }
-
-  #reject(writer: TableWriter | undefined, record: SinkRecord, cause: Error): Promise<void> {
-    this.#lastRejected = record.consumed
-    const error = new DataError(shorten(cause.message, CAUSE_LENGTH_MAX))
-    return this.#core.reject(record, { error, onBadRecord: () => this.#setAside(writer, record, cause) })
-  }
-
-  async #setAside(writer: TableWriter | undefined, record: SinkRecord, error: Error): Promise<void> {
-    const { config, context } = this.#host
-    const { originalTopic: topic, originalPartition: partition, originalOffset: offset } = record
-    const message = `${topic}-${partition}, offset ${offset}: ${shorten(error.message, CAUSE_LENGTH_MAX)}`
-    if (config.onError === 'stop') {
-      // Other tables may already have buffered this record, although the cursor is still before it.
-      await writer?.commit()
-      throw new PermanentError(`cannot write ${message}. Set tables.on.error=table to continue without such records`, {
-        cause: error,
-      })
-    }
-    const label = writer === undefined || config.isDynamic ? config.defaultTableOf(topic) : writer.config.label
-    await this.#deadLetters.add(label, writer?.ledger.topics ?? this.#topics, record, error)
-    writer?.ledger.noteRejection({ timestampMs: context.platform.clock.now(), message })
-  }
-
   async #openRouted(label: string): Promise<TableWriter> {
     const writer = this.#addWriter(label)
     await writer.load()
@@ -366,7 +192,9 @@ export class Session {
   }
 
   #addWriter(label: string): TableWriter {
-    const writer = new TableWriter(this.#host, this.#host.config.tableOf(label), () => this.#deadLetters.commit())
+    const writer = new TableWriter(this.#host, this.#host.config.tableOf(label), () =>
+      this.#applier.deadLetters.commit(),
+    )
     this.#writers.set(label, writer)
     return writer
   }
@@ -386,6 +214,6 @@ export class Session {
   }
 
   #listWriters(): TableWriter[] {
-    return [...this.#writers.values(), ...this.#deadLetters.writers.values()]
+    return [...this.#writers.values(), ...this.#applier.deadLetters.writers.values()]
   }
 }
