@@ -44,7 +44,7 @@ async function followedGroups(flow: Flow<CheckpointConfig>): Promise<string[]> {
   const { config } = flow
   const client = flow.client('source')
   const isChosen = nameFilter(config.groups, config['groups.blacklist'] ?? config['groups.exclude'])
-  const groupIds = (await client.retrying(() => client.admin.groups.list()))
+  const groupIds = (await client.admin.groups.list())
     .filter(
       ({ groupId, protocolType }) =>
         groupId !== '' && ['', 'consumer', 'streams'].includes(protocolType) && isChosen(groupId),

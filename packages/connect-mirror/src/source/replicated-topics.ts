@@ -22,7 +22,6 @@ export function warnOfFalseCycles({ policy, aliases, logger }: Flow<SourceConfig
 
 /** Returns the partition count of each topic in a cluster, ordered by name. */
 export async function partitionCounts(flow: Flow, side: Side): Promise<Map<string, number>> {
-  const client = flow.client(side)
-  const topics = await client.retrying(() => client.admin.topics.list())
+  const topics = await flow.client(side).admin.topics.list()
   return new Map(topics.map(({ name, partitions }) => [name, partitions.length]))
 }

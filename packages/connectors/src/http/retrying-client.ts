@@ -119,11 +119,9 @@ export class RetryingClient {
     if (attempt >= retriesMax) {
       if (status !== 429 && (this.#hasOwnLimit || !isOutage(status)))
         throw new RequestError(exhaustedText(reason), response)
-      await pause(platform.clock, askedMs, signal)
-      throw new RetriableError(
-        exhaustedText(reason),
-        status === 429 ? {} : { retryLimit: { setting: 'max.retries', count: 0 } },
-      )
+      const limit = status === 429 ? {} : { retryLimit: { setting: 'max.retries', count: 0 } }
+      // The worker waits for `Retry-After`, and can commit and rebalance meanwhile.
+      throw Object.assign(new RetriableError(exhaustedText(reason), limit), { retryAfterMs: askedMs })
     }
     const waitMs = Math.max(pauseMs(attempt), askedMs)
     this.#context.reportWait?.(reason)
