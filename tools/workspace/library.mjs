@@ -36,6 +36,14 @@ const entries = Object.values(exports).filter((entry) => entry.source !== undefi
 const JAVA_COMPAT = '@ottla/java-compat'
 const javaCompatFolder = join(root, 'packages', 'java-compat')
 
+/**
+ * Modules that get a chunk of their own, as if they were entry points. A user's bundler keeps or drops a chunk as a whole, and
+ * keeps any code in index.js. Without these, every bundled Connect plug-in would contain all converters and their libraries.
+ */
+const OWN_CHUNKS = {
+  '@ottla/connect': ['define/define', 'define/tracking-sink', 'record', 'converters/detecting-converter'],
+}
+
 const typesCode = await run(bin('tsc'), ['-b', folder])
 if (typesCode !== 0) process.exit(typesCode)
 const written = new Set()
@@ -69,7 +77,10 @@ const fewerModules = {
 
 const { outputFiles, metafile } = await build({
   absWorkingDir: folder,
-  entryPoints: Object.fromEntries(entries.map(({ source, default: output }) => [inDist(output, '.js'), source])),
+  entryPoints: Object.fromEntries([
+    ...entries.map(({ source, default: output }) => [inDist(output, '.js'), source]),
+    ...(OWN_CHUNKS[library.name] ?? []).map((name) => [name, `./src/${name}.ts`]),
+  ]),
   outdir: join(dist, 'esm'),
   bundle: true,
   splitting: true,
