@@ -29,7 +29,7 @@ export function deadLetterOf(topic: string, source: RecordToProcess | undefined,
 /**
  * Gives a letter the time of writing, because a topic might reject the timestamp of an untimely record, or delete the
  * record at once. The header keeps that timestamp for a replay. It is the one from before any timestamp extractor, which
- * the replayed record passes again. `extractedMs` stands in if the record had none.
+ * the replayed record passes again. A record without one gets `extractedMs`.
  */
 export function moveTimeToHeader(letter: RecordToWrite, extractedMs: number): RecordToWrite {
   const { timestamp = -1, headers } = letter
