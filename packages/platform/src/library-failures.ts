@@ -44,6 +44,7 @@ export function classifyLibraryError(error: ErrorFields): Found {
   // A server removes its Unix socket when it stops.
   if (code === 'ENOENT' && error.syscall === 'connect') return 'outage'
   if (code === 'ERR_BAD_RESPONSE' && message === 'stream has been aborted') return 'outage'
+  if (typeof error.command === 'string' && smtpCodes.has(code)) return classifySmtp(error)
   if (typeof name !== 'string' || typeof message !== 'string') return undefined
   if (name.startsWith('PrismaClient')) return classifyPrisma(name, code ?? error.errorCode, message)
   if (name === 'DriverAdapterError') return prismaFailures.get(fieldsOf(error.cause).kind)
@@ -126,6 +127,22 @@ function classifyRedis(className: string, message: string): Found {
 
 const REDIS_OUTAGE =
   /^(LOADING|READONLY|BUSY|OOM|MISCONF|TRYAGAIN|CLUSTERDOWN|MASTERDOWN|NOREPLICAS|ERR max number of clients) /
+
+const smtpCodes: ReadonlySet<unknown> = new Set([
+  'ESOCKET',
+  'ECONNECTION',
+  'EDNS',
+  'EPROTOCOL',
+  'EAUTH',
+  'EENVELOPE',
+  'EMESSAGE',
+])
+
+/** nodemailer replaces the code of a network error. The status 421 means that the server is closing the connection. */
+function classifySmtp({ code, command, responseCode }: ErrorFields): Found {
+  if (code === 'EAUTH') return 'login'
+  return responseCode === 421 || (command === 'CONN' && responseCode === undefined) ? 'outage' : undefined
+}
 
 /** 500 and 403 are left out: one record can cause them at every attempt, and would stop its partition forever. */
 const outageStatuses: ReadonlySet<unknown> = new Set([408, 429, 502, 503, 504])
