@@ -34,6 +34,7 @@ export class Queues implements ShareService {
   readonly #groups = new Map<string, Group>()
   /** The running fetches, by connection id. */
   readonly #fetches = new Map<number, Set<ShareFetch>>()
+  #servedCount = 0
   #isStopped = false
 
   /** Returns the broker's service, creating it on first use. */
@@ -125,6 +126,7 @@ export class Queues implements ShareService {
       clock: this.#context.parts.clock,
       partitions,
       maxWaitMs,
+      servedTurn: session.servedTurn,
       limits: { memberId: session.memberId, maxRecords, maxBytes, isStrict },
       isSessionClosed: () => session.isClosed,
     })
@@ -135,7 +137,9 @@ export class Queues implements ShareService {
       // ignored.
       const wantsBytes = asked.minBytes > 1 && !looksAhead(this.configOf(session.groupId))
       if (wantsBytes && maxWaitMs > 0) await this.#awaitBytes(session, partitions, asked)
-      return await fetch.run()
+      const outcomes = await fetch.run()
+      if (outcomes.size > 0) session.servedTurn = ++this.#servedCount
+      return outcomes
     } finally {
       if (running.delete(fetch) && running.size === 0) this.#fetches.delete(connectionId)
     }

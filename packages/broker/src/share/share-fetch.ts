@@ -9,6 +9,8 @@ export interface ShareFetchOptions {
   readonly partitions: readonly SharePartition[]
   readonly limits: Omit<DispenseOptions, 'isAbandoned' | 'takenCount'>
   readonly maxWaitMs: number
+  /** See `ShareSession`. */
+  readonly servedTurn: number
   readonly isSessionClosed: () => boolean
 }
 
@@ -92,7 +94,7 @@ export class ShareFetch {
         resolve()
       }
       const timer = clock.setTimer(timeoutMs, wake)
-      for (const { waiters } of partitions) waiters.add(wake)
+      for (const { waiters } of partitions) waiters.set(wake, this.#options.servedTurn)
       this.#wake = wake
     })
   }

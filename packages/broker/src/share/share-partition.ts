@@ -47,8 +47,8 @@ export class SharePartition implements PartitionWatcher {
   lastCaller: QuotaCaller | undefined
   readonly id: SharePartitionId
   readonly partition: Partition
-  /** The waiting fetches, oldest first. Each removes itself when it is woken. */
-  readonly waiters = new Set<() => void>()
+  /** The waiting fetches, oldest first, with the `servedTurn` of their sessions. Each removes itself when it is woken. */
+  readonly waiters = new Map<() => void, number>()
   readonly #options: SharePartitionOptions
   readonly #leaderEpoch: number
   #loaded: Loaded | undefined
@@ -170,7 +170,7 @@ export class SharePartition implements PartitionWatcher {
     this.#loaded?.deadLetters.close()
     this.#loaded?.writer.close(failure)
     this.#options.onClosed()
-    for (const wake of [...this.waiters]) wake()
+    for (const wake of [...this.waiters.keys()]) wake()
   }
 
   onNewBytes(): void {
@@ -181,9 +181,15 @@ export class SharePartition implements PartitionWatcher {
     this.close()
   }
 
-  /** Wakes the oldest waiting fetch if there is work for it. */
+  /**
+   * If there is work, wakes the member that has had none for longest. By the age of the fetches, a member that waits only
+   * briefly each time would never get any.
+   */
   wakeOne(): void {
-    if (this.waiters.size > 0 && this.hasWork) this.waiters.values().next().value!()
+    if (this.waiters.size === 0 || !this.hasWork) return
+    let next: [wake: () => void, turn: number] | undefined
+    for (const waiter of this.waiters) if (next === undefined || waiter[1] < next[1]) next = waiter
+    next![0]()
   }
 
   async #load(): Promise<void> {

@@ -20,6 +20,8 @@ export interface ShareSession {
   /** The epoch that the next request must have. */
   epoch: number
   isClosed: boolean
+  /** Orders the sessions of a broker by when they last got records. */
+  servedTurn: number
   /** The client that sent the latest request. */
   caller?: QuotaCaller
 }
@@ -64,7 +66,7 @@ export class ShareSessions {
       const detail = `The broker has ${this.#countMax} share sessions, as many as group.share.max.share.sessions allows.`
       throw new KafkaError('SHARE_SESSION_LIMIT_REACHED', detail)
     }
-    const session = { groupId, memberId, connectionId, partitions: new Map(), epoch: 1, isClosed: false }
+    const session = { groupId, memberId, connectionId, partitions: new Map(), epoch: 1, isClosed: false, servedTurn: 0 }
     this.#byGroup.set(groupId, (this.#byGroup.get(groupId) ?? new Map()).set(memberId, session))
     this.#byConnection.set(connectionId, (this.#byConnection.get(connectionId) ?? new Set()).add(session))
     this.#count += 1
