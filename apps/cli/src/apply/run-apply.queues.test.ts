@@ -75,7 +75,25 @@ queues:
   ])
 })
 
+test('warns of jobs that an early worker has skipped, and of dead letters that stay behind', async () => {
+  await using client = await connect({ bootstrapServers: kafka.bootstrapServers, defaults: 'safe-v2' })
+  await client.admin.createTopic({ name: 'early', partitions: 1 })
+  await client.produce('early', [{ value: 'skipped' }])
+  const worker = client.shareConsumer({ groupId: 'early', topics: ['early'] })
+  void worker.run({ eachRecord() {} })
+  const readStart = async () => (await client.admin.groups.share.offsets([{ groupId: 'early' }]))[0]
+  await expect.poll(readStart, { timeout: 30_000 }).toMatchObject({ offsets: [{ startOffset: 1 }] })
+  await worker.close()
+  const { err } = await run('apply', 'queues: { early: }', '--yes')
+  expect(await ottla(.../stop the workers and run ottla (.*)/.exec(err)![1]!.split(' '))).toMatchObject({ code: 0 })
+  expect(await readStart()).toMatchObject({ offsets: [{ startOffset: 0 }] })
+
+  const renamed = await run('apply', 'queues: { early: { deadLetterTopic: late } }', '--yes')
+  expect(renamed.err).toContain('its earlier dead letters stay in early-dead')
+}, 60_000)
+
 test.each([
+  ['queues: { q: { attempts: 1 } }', 'needs at least 2 attempts'],
   ['queues: { q: { attempts: 50 } }', 'queue q: share.delivery.count.limit must be at most'],
   ['queues: { q: { attemps: 3 } }', 'attempts'],
   ['queues: { q: { deadLetterTopic: q } }', 'cannot read its own dead letters'],

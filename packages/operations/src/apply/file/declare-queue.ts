@@ -11,6 +11,10 @@ export function declareQueue(declaration: Declaration, at: Place, name: string, 
   const { topic = name, start = 'earliest', attempts, delays, priorities, groupConfig, ...rest } = entry ?? {}
   const { deadLetterTopic = `${name}-dead`, ...ofTopic } = rest
   if (deadLetterTopic === topic) throw new InputError(`${at()}: the queue ${name} cannot read its own dead letters`)
+  if (countOf(at, attempts) === 1)
+    throw new InputError(
+      `${at()}: the queue ${name} needs at least 2 attempts, so that a job survives a crash of its worker. To run a failed job only once, give run onFailure: { attempts: 1, needsEvidence: false }`,
+    )
   const config = {
     [names.start]: start,
     [names.attempts]: countOf(at, attempts)?.toString() ?? null,

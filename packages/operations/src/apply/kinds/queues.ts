@@ -20,6 +20,8 @@ interface QueueState {
   readonly settings: ReadonlyMap<string, ConfigSetting>
   /** The topics that the group has read. They are listed only for `describe`. */
   readonly topics: readonly string[]
+  /** Whether workers have passed some offset without the group having a start of its own. */
+  readonly mayHaveSkipped: boolean
 }
 
 type Work = readonly ConfigChange[]
@@ -45,10 +47,15 @@ export const queues: Adapter<ReadonlyMap<string, QueueState>, Work> = {
     const declared = new Set([...declaration.queues.values()].flatMap(({ config }) => Object.keys(config)))
     const listed = succeeded(await client.admin.configs.describe(resources))
     const named = succeeded(await client.admin.configs.describe(resources, { names: [...declared, names.start] }))
+    const isNew = (index: number) => !listed[index]!.settings.some(({ source }) => source === 'group')
+    const started = await listStarted(
+      client,
+      [...declaration.queues.keys()].filter((_, index) => isNew(index)),
+    )
     return new Map(
       resources.map(({ name }, index) => {
-        const settings = [...listed[index]!.settings, ...named[index]!.settings]
-        return [name, { settings: new Map(settings.map((one) => [one.name, one])), topics: topics.get(name) ?? [] }]
+        const settings = new Map([...listed[index]!.settings, ...named[index]!.settings].map((one) => [one.name, one]))
+        return [name, { settings, topics: topics.get(name) ?? [], mayHaveSkipped: started.has(name) }]
       }),
     )
   },
@@ -96,6 +103,23 @@ async function listShareGroups({ admin }: Client): Promise<Map<string, string[]>
   return new Map(found.map(({ groupId, offsets }) => [groupId, [...new Set(offsets.map(({ topic }) => topic))]]))
 }
 
+/** Returns the groups whose start offset has moved. One that does not exist or is hidden only gets no warning. */
+async function listStarted({ admin }: Client, names: readonly string[]): Promise<Set<string>> {
+  if (names.length === 0) return new Set()
+  const existing = (await admin.groups.list()).filter(
+    ({ groupId, protocolType }) => protocolType === 'share' && names.includes(groupId),
+  )
+  const found =
+    existing.length === 0 ? [] : await admin.groups.share.offsets(existing.map(({ groupId }) => ({ groupId })))
+  return new Set(
+    found.flatMap((one) =>
+      one.error === undefined && one.offsets.some((at) => at.error === undefined && at.startOffset > 0)
+        ? one.groupId
+        : [],
+    ),
+  )
+}
+
 function listOwnSettings({ settings }: QueueState): Map<string, string> {
   const own = [...settings.values()].filter(({ source }) => source === 'group')
   return new Map(own.map(({ name, value }) => [name, value ?? '']))
@@ -117,6 +141,17 @@ function planQueue(name: string, queue: DeclaredQueue, state: QueueState, findin
     return false
   })
   if (changed.length === 0) return undefined
+  if (state.mayHaveSkipped && config[names.start] === 'earliest')
+    findings.warn(
+      at,
+      `queue ${name}: a worker ran before the queue was declared, and has skipped any jobs that were sent before its first start. To run all jobs of the topic, stop the workers and run ottla groups reset-offsets ${name} --topic ${queue.topic} --to-earliest --execute`,
+    )
+  const former = own.get(names.deadLetterTopic)
+  if (former && queue.deadLetterTopic !== undefined && queue.deadLetterTopic !== former)
+    findings.warn(
+      at,
+      `queue ${name}: its earlier dead letters stay in ${former}; ottla dead-letters list ${former} shows them`,
+    )
   const stopsKeeping = changed.some(([field, value]) => field === names.deadLetterTopic && value === null)
   const risks: Risk[] = stopsKeeping ? [{ type: 'data-loss', reason: 'a job that keeps failing is then dropped' }] : []
   return {
