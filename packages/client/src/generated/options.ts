@@ -452,7 +452,7 @@ export type ShareSettingOptions = {
   readonly clientRack?: PlainShareSettingOptions['clientRack']
   /** Kafka's name for `clientRack`. The rack of this member, which is sent to the assignor of the group. */
   readonly 'client.rack'?: PlainShareSettingOptions['client.rack']
-  /** Let the broker create a subscribed topic that does not exist. Default: `true`. */
+  /** Let the broker create a subscribed topic that does not exist. Default: `true`. With `safe-v2`: `false`. */
   readonly allowAutoCreateTopics?: PlainShareSettingOptions['allowAutoCreateTopics']
   /** Kafka's name for `allowAutoCreateTopics`. Let the broker create a subscribed topic that does not exist. */
   readonly 'allow.auto.create.topics'?: PlainShareSettingOptions['allow.auto.create.topics']

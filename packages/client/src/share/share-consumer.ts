@@ -210,9 +210,9 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
    * leaves unacknowledged are accepted when it returns. Resolves when the consumer is closed or its signal aborts.
    */
   run<const Options>(options: ShareRunOptions<R, ShareBatchOf<R>> & ExclusiveRun<Options>): Promise<void>
-  async run(options: ShareRunOptions<R, ShareBatchOf<R>>): Promise<void> {
+  async run(given: ShareRunOptions<R, ShareBatchOf<R>>): Promise<void> {
     const { defaults, send, admin } = this.#owner
-    const policy = parseRunOptions(options, defaults)
+    const { options, policy } = parseRunOptions(given, defaults)
     const reader = this.#beginReading(STEP_CLOSE_MS)
     const { tracing, logger } = this.#cluster
     const { groupId } = this.#config

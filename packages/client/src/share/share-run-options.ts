@@ -18,9 +18,9 @@ export interface ShareRunOptions<R, B> {
    */
   readonly timeoutMs?: number | undefined
   /**
-   * What happens to the unacknowledged records of a handler that fails; `run` then continues. An object has the options
-   * of a consumer's `run`, and without a `deadLetterTopic` it rejects a bad record. `retry` releases them after the
-   * consumer's backoff, like `record.retry`; `release` is its older name. Without this option, the records are released in the same way, but `run` rejects with the error.
+   * What happens to the unacknowledged records of a handler that fails; `run` then continues. `retry` releases them after the
+   * consumer's backoff, like `record.retry`; `release` is its older name. An object has the options of a consumer's `run`. It
+   * retries in the same way, unless it has its own `attempts`, `backoffMs` or `deadLetterTopic`. Without this option, the records are released in the same way, but `run` rejects with the error.
    */
   readonly onFailure?: ShareFailurePolicy | Omit<FailurePolicy, 'retryTopics'> | undefined
 }
@@ -43,11 +43,11 @@ export interface FailedDelivery {
   readonly deliveryCount: number
 }
 
-/** Checks the options, and returns their policy. */
+/** Checks the options. In the result, `onFailure` is an object only if the worker counts the attempts itself. */
 export function parseRunOptions<R, B>(
   options: ShareRunOptions<R, B>,
   defaults: DefaultsName | undefined,
-): CompletePolicy {
+): { readonly options: ShareRunOptions<R, B>; readonly policy: CompletePolicy } {
   const { eachRecord, eachBatch, concurrency = 1, onFailure } = options
   rejectUnknownOptions('run', options, ['eachRecord', 'eachBatch', 'concurrency', 'onFailure', 'timeoutMs'])
   checkTimeout(options.timeoutMs)
@@ -60,12 +60,24 @@ export function parseRunOptions<R, B>(
   if (typeof onFailure === 'object' && onFailure !== null) {
     if ('retryTopics' in onFailure)
       throw new ClientError('invalid-argument', 'a share consumer has no retryTopics: set attempts and backoffMs')
-    return completePolicy(onFailure, { defaults, hasBatches: true })!
+    const hasOwnAttempts = (onFailure.attempts ?? onFailure.backoffMs ?? onFailure.deadLetterTopic) !== undefined
+    const policy = completePolicy(hasOwnAttempts ? onFailure : { ...onFailure, attempts: 1 }, {
+      defaults,
+      hasBatches: true,
+    })!
+    return hasOwnAttempts
+      ? { options, policy }
+      : { options: { ...options, onFailure: 'retry' }, policy: limitIfWeighed(policy, onFailure) }
   }
   if (onFailure !== undefined && typeof onFailure !== 'function') checkVerdict(onFailure)
   // Each delivery is one attempt, and the group limits those.
-  const policy = completePolicy({ attempts: 1 }, { defaults, hasBatches: false })!
-  return policy.needsEvidence ? policy : { ...policy, consecutiveDeadLettersMax: Number.POSITIVE_INFINITY }
+  return { options, policy: limitIfWeighed(completePolicy({ attempts: 1 }, { defaults, hasBatches: false })!, {}) }
+}
+
+/** Without evidence, every retry would count as a dead letter, so only a limit that the user has set applies. */
+function limitIfWeighed(policy: CompletePolicy, given: FailurePolicy): CompletePolicy {
+  const { consecutiveDeadLettersMax = Number.POSITIVE_INFINITY } = given
+  return policy.needsEvidence ? policy : { ...policy, consecutiveDeadLettersMax }
 }
 
 export function checkVerdict(verdict: unknown, cause?: unknown): asserts verdict is FailureVerdict {

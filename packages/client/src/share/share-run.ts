@@ -60,6 +60,11 @@ export class ShareRun {
   #failure: { readonly error: unknown } | undefined
   #wake: (() => void) | undefined
   #finishedMs = Number.NEGATIVE_INFINITY
+  /**
+   * Whether all its jobs so far were at their last attempt. One of those may have crashed the previous worker and cost the
+   * others their attempts, so they run one at a time.
+   */
+  #isCautious = true
 
   constructor(
     reader: ShareRunReader,
@@ -88,13 +93,15 @@ export class ShareRun {
     const mustNotTake = () => isStopped() || !runner.hasRoom
     try {
       while (!isStopped() && !this.#reader.isEnding()) {
-        if (!runner.hasRoom) {
+        if (!runner.hasRoom || (this.#isCautious && runner.findBusySinceMs() !== undefined)) {
           await this.#changed()
           continue
         }
         const next = this.#reader.next(mustNotTake)
         const job = isPromise(next) ? await next : next
-        if (job !== undefined) runner.add([job])
+        if (job === undefined) continue
+        this.#isCautious &&= job.delivery.isLastAttempt(job.delivery.records[job.start]!.deliveryCount)
+        runner.add([job])
       }
     } catch (error) {
       this.#failure ??= { error }
@@ -162,6 +169,7 @@ export class ShareRun {
       keyOf: () => undefined,
       sizeOf: () => 0,
       passing: 'other-keys',
+      overtakesOutages: eachBatch === undefined,
       // The older forms of `onFailure` apply to a whole batch.
       ...(isPolicy && eachBatch !== undefined && { split }),
       locate: ({ delivery, start }) => {
@@ -182,6 +190,8 @@ export class ShareRun {
       onFatal: (error) => this.#fail(error),
       onChanged: (hasFailed) => {
         if (hasFailed) reader.onFailed()
+        // The jobs that were kept for probing may now wait beside an idle worker.
+        if (this.runner.hasRecovered) this.runner.drop(({ delivery }) => delivery.rules?.takesBack === true)
         reader.closeWait.onHandlerEnded()
         this.#wake?.()
       },

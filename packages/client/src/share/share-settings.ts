@@ -48,6 +48,10 @@ export const shareConsumerDefaults: DefaultsTables = {
       value: false,
       risk: 'A job can wait in a busy worker while another is idle, and a crash costs it an attempt although it has not started.',
     },
+    'allow.auto.create.topics': {
+      value: false,
+      risk: 'A worker with a misspelled topic creates it, and reports that it works.',
+    },
     strictSchemas: consumerDefaults['safe-v2']!.strictSchemas!,
   },
 }

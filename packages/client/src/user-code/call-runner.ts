@@ -12,7 +12,7 @@ export const TURN_MS = 10
 const NEVER = Number.POSITIVE_INFINITY
 
 /** The part that owns the items: a consumer, a queue's worker, a step of Streams or a task of Connect. */
-export interface Caller<Item> extends Ordering<Item>, Pick<ScheduleRules<Item>, 'isDeadLetter'> {
+export interface Caller<Item> extends Ordering<Item>, Pick<ScheduleRules<Item>, 'isDeadLetter' | 'overtakesOutages'> {
   /** Calls the user's code, which may return a promise, within `context.limit`. A rehearsal must leave no effect. */
   call(items: readonly Item[], context: RunningCall, isRehearsal: boolean): unknown
   /** Writes a bad record to its topic, and is called again after an outage. Without it, a bad record is fatal. */
@@ -90,6 +90,11 @@ export class CallRunner<Item> {
   /** Whether an item waits for an outage to end or is held. A rebalance or a stop should then `drop` items. */
   get isStalled(): boolean {
     return this.#schedule.isStalled
+  }
+
+  /** Whether items still wait although their outage has ended. */
+  get hasRecovered(): boolean {
+    return this.#schedule.hasRecovered
   }
 
   get heldCount(): number {

@@ -1,12 +1,15 @@
 import { backoffAfter, OUTAGE_BACKOFF } from '@ottla/platform'
 import { type Batch, type Block, CallOrder, type Ordering } from './call-order.ts'
 import { backoffOfAttempt, Evidence, type FailedCall, type Suspect } from './evidence.ts'
+import { OvertakenCalls } from './overtaken-calls.ts'
 
 /** Limits the batches that wait for their lane. The limit is this number times `concurrency`. */
 const QUEUED_PER_CALL = 32
 /** After a timeout, the size of a call doubles again with this many successes. */
 const SUCCESSES_PER_DOUBLING = 8
 const SIZE_UNLIMITED_FROM = 65_536
+/** One success after a wait can be the luck of a flaky service. */
+const SUCCESSES_FOR_RECOVERY = 2
 
 export interface ScheduleRules<Item> extends Ordering<Item> {
   readonly concurrency: number
@@ -16,6 +19,8 @@ export interface ScheduleRules<Item> extends Ordering<Item> {
   readonly consecutiveDeadLettersMax: number
   /** Without evidence, a record is set aside early if its next attempt would end this long after its first began. */
   readonly attemptsMsMax: number
+  /** Whether a call that waits for an outage may leave its slot to other items. */
+  readonly overtakesOutages?: boolean
   /** Whether setting the item aside counts towards `consecutiveDeadLettersMax`. */
   isDeadLetter?(item: Item, failure: Failure): boolean
 }
@@ -46,7 +51,7 @@ interface Held<Item> {
   mayRehearse: boolean
 }
 
-/** The work on some items, which takes one of the `concurrency` slots until it ends, also while it waits for a retry. */
+/** The work on some items, which takes one of the `concurrency` slots until it ends, unless it is overtaken in an outage. */
 export interface Call<Item> {
   /** A `rehearsal` calls the user's code, but must have no effect. */
   step: 'call' | 'rehearsal' | 'set-aside'
@@ -59,6 +64,8 @@ export interface Call<Item> {
   busySinceMs: number
   failureCount: number
   waitCount: number
+  /** Whether it waits for an outage whose service has not asked for a pause. */
+  mayBeOvertaken: boolean
   /** The failure for which the record is set aside. */
   failure: Failure | undefined
   obstacle: Obstacle<Item> | undefined
@@ -78,6 +85,8 @@ export class CallSchedule<Item> {
   readonly #calls: Call<Item>[] = []
   /** The calls that are not running, and when they are due. */
   readonly #waiting = new Map<Call<Item>, number>()
+  readonly #overtaken: OvertakenCalls<Call<Item>> | undefined
+  #recoveredCount = 0
   #sizeMax = Number.POSITIVE_INFINITY
   #sizeSuccessCount = 0
   #deadLetterCount = 0
@@ -86,6 +95,7 @@ export class CallSchedule<Item> {
     this.#rules = rules
     this.#order = new CallOrder(rules)
     this.#evidence = new Evidence(rules)
+    this.#overtaken = rules.overtakesOutages ? new OvertakenCalls() : undefined
   }
 
   /** The calls that are running or wait for a retry, oldest first. */
@@ -108,10 +118,19 @@ export class CallSchedule<Item> {
 
   /** Whether an item waits for something that may take any time. */
   get isStalled(): boolean {
-    if (this.heldCount > 0) return true
+    if (this.heldCount > 0 || this.#overtakenCount > 0) return true
     if (this.#waiting.size === 0) return false
     for (const { obstacle } of this.#waiting.keys()) if (obstacle !== undefined) return true
     return false
+  }
+
+  /** Whether items still wait although the obstacle has gone. Another instance could then start them sooner. */
+  get hasRecovered(): boolean {
+    return this.#recoveredCount >= SUCCESSES_FOR_RECOVERY && this.isStalled
+  }
+
+  get #overtakenCount(): number {
+    return this.#overtaken?.waiting.size ?? 0
   }
 
   /** Whether the owner should add more items. */
@@ -119,7 +138,7 @@ export class CallSchedule<Item> {
     const { concurrency } = this.#rules
     if (
       this.#calls.length >= concurrency ||
-      this.#order.queuedCount - this.#calls.length >= concurrency * QUEUED_PER_CALL
+      this.#order.queuedCount - this.#calls.length - this.#overtakenCount >= concurrency * QUEUED_PER_CALL
     )
       return false
     return !this.#order.isFull && !this.#evidence.isFull
@@ -145,8 +164,9 @@ export class CallSchedule<Item> {
   findDueMs(nowMs: number): number {
     let dueMs = Number.POSITIVE_INFINITY
     if (this.#waiting.size > 0) for (const one of this.#waiting.values()) dueMs = Math.min(dueMs, one)
-    if (this.heldCount === 0 || this.#calls.length >= this.#rules.concurrency) return dueMs
-    return Math.min(dueMs, this.#findRetry(nowMs)?.dueMs ?? dueMs)
+    if (this.#calls.length >= this.#rules.concurrency) return dueMs
+    if (this.#overtaken !== undefined) dueMs = Math.min(dueMs, this.#overtaken.dueMs)
+    return this.heldCount === 0 ? dueMs : Math.min(dueMs, this.#findRetry(nowMs)?.dueMs ?? dueMs)
   }
 
   /** Unless the call was a rehearsal, its items are finished. */
@@ -159,6 +179,8 @@ export class CallSchedule<Item> {
         this.#evidence.onSucceeded({ startTick: call.startTick, hasWaited }, items.length, acquitted)
       if (isWitness && step === 'call') this.#deadLetterCount = 0
       if (this.#sizeMax < Number.POSITIVE_INFINITY) this.#growSize()
+      if (call.waitCount > 0 || acquitted !== undefined) this.#recoveredCount += 1
+      if (this.#overtaken !== undefined && (call.waitCount > 0 || this.isStalled)) this.#overtake(call)
     }
     this.#end(call, step !== 'rehearsal')
   }
@@ -166,6 +188,8 @@ export class CallSchedule<Item> {
   /** Setting a record aside may fail only with an outage. */
   onFailed(call: Call<Item>, failure: Failure, hasWaited: boolean, nowMs: number): Decision {
     const { step, source } = call
+    this.#recoveredCount = 0
+    if (failure.kind !== 'outage') this.#overtaken?.remove(call)
     if (failure.kind === 'outage' && step !== 'set-aside') this.#evidence.onOutage()
     if (step === 'rehearsal') {
       this.#end(call, false)
@@ -182,6 +206,7 @@ export class CallSchedule<Item> {
     }
     if (failure.kind === 'outage') return this.#wait(call, 'outage', failure, nowMs)
     call.obstacle = undefined
+    call.mayBeOvertaken = false
     if (failure.kind === 'unknown' && this.#rules.needsEvidence)
       return this.#weigh(call, failure, { startMs: call.startMs, endMs: nowMs, hasWaited })
     call.failureCount += 1
@@ -203,18 +228,21 @@ export class CallSchedule<Item> {
   cancel(call: Call<Item>): void {
     if ('suspect' in call.source) call.source.suspect.retry = undefined
     this.#waiting.delete(call)
+    if (this.#overtaken?.remove(call)) this.#calls.push(call)
     this.#end(call, false)
   }
 
   /** Removes and returns the matching items, except those that are being called or are between their attempts. */
   remove(matches: (item: Item) => boolean): Item[] {
-    for (const call of [...this.#waiting.keys()]) {
+    for (const call of [...this.#waiting.keys(), ...(this.#overtaken?.waiting ?? [])]) {
       const items = 'batch' in call.source ? call.source.batch.items : call.items
       if (call.obstacle !== undefined && items.some(matches)) this.cancel(call)
     }
     const removed: Item[] = []
     const running = new Set<unknown>(
-      this.#calls.map(({ source }) => ('batch' in source ? source.batch : source.suspect)),
+      [...this.#calls, ...(this.#overtaken?.waiting ?? [])].map(({ source }) =>
+        'batch' in source ? source.batch : source.suspect,
+      ),
     )
     for (const suspect of [...this.#evidence.suspects]) {
       const { block } = suspect.item
@@ -234,7 +262,13 @@ export class CallSchedule<Item> {
   listObstacles(): Obstacle<Item>[] {
     const { suspects, isCrowded } = this.#evidence
     const held = [...suspects].filter((suspect) => isCrowded || this.#evidence.lacksWitness(suspect))
-    return [...this.#calls.flatMap(({ obstacle }) => obstacle ?? []), ...held.map(({ item }) => item.obstacle)]
+    const overtaken = Array.from(this.#overtaken?.waiting ?? [], ({ obstacle }) => obstacle!)
+    const oldest = overtaken.sort((one, other) => one.sinceMs - other.sinceMs).slice(0, 1)
+    return [
+      ...oldest,
+      ...this.#calls.flatMap(({ obstacle }) => obstacle ?? []),
+      ...held.map(({ item }) => item.obstacle),
+    ]
   }
 
   /** Restarts the count of consecutive dead letters. */
@@ -253,6 +287,11 @@ export class CallSchedule<Item> {
   }
 
   #takeNew(nowMs: number): Call<Item> | undefined {
+    const overtaken = this.#overtaken?.takeDue(nowMs)
+    if (overtaken !== undefined) {
+      this.#calls.push(overtaken)
+      return overtaken
+    }
     if (this.heldCount > 0) {
       const retry = this.#takeRetry(nowMs) ?? (this.#rules.passing === 'rehearsal' ? this.#takeRehearsal() : undefined)
       if (retry !== undefined || this.#evidence.isFull) return retry
@@ -303,6 +342,7 @@ export class CallSchedule<Item> {
       busySinceMs: Number.POSITIVE_INFINITY,
       failureCount: 0,
       waitCount: 0,
+      mayBeOvertaken: false,
       failure: undefined,
       obstacle: undefined,
       context: undefined,
@@ -314,8 +354,8 @@ export class CallSchedule<Item> {
   /** With `isFinished`, the items leave their batch or stop being held. */
   #end(call: Call<Item>, isFinished: boolean): void {
     const { source, items } = call
-    if (this.#calls.at(-1) === call) this.#calls.pop()
-    else this.#calls.splice(this.#calls.indexOf(call), 1)
+    this.#freeSlot(call)
+    if (call.waitCount > 0) this.#overtaken?.remove(call)
     if ('batch' in source) {
       const { batch } = source
       if (isFinished) {
@@ -327,6 +367,21 @@ export class CallSchedule<Item> {
       this.#evidence.forget(source.suspect)
       this.#order.unblock(source.suspect.item.block)
     } else this.#order.leave(source.suspect.item.block)
+  }
+
+  #freeSlot(call: Call<Item>): void {
+    if (this.#calls.at(-1) === call) this.#calls.pop()
+    else this.#calls.splice(this.#calls.indexOf(call), 1)
+  }
+
+  /** After the success of a call, frees the slots of some that wait for an outage. */
+  #overtake({ waitCount, startMs }: Call<Item>): void {
+    this.#overtaken!.onSucceeded(waitCount > 0)
+    for (const call of [...this.#waiting.keys()]) {
+      if (!call.mayBeOvertaken || !this.#overtaken!.offer(call, call.obstacle!.sinceMs, startMs)) continue
+      this.#waiting.delete(call)
+      this.#freeSlot(call)
+    }
   }
 
   /** Returns the number of records in the call. Only a whole batch can have items with several. */
@@ -356,6 +411,14 @@ export class CallSchedule<Item> {
     call.obstacle = { reason, items: call.items, error, sinceMs: call.obstacle?.sinceMs ?? call.startMs }
     call.busySinceMs = Number.POSITIVE_INFINITY
     call.waitCount += 1
+    call.mayBeOvertaken = reason === 'outage' && call.step === 'call' && 'batch' in call.source && retryAfterMs === 0
+    const overtaken = this.#overtaken
+    const wasOvertaken = overtaken?.onOutage(call, call.startMs, nowMs)
+    if (call.mayBeOvertaken && (wasOvertaken || overtaken?.offer(call, call.obstacle.sinceMs, nowMs))) {
+      this.#freeSlot(call)
+      return reason
+    }
+    overtaken?.remove(call)
     this.#waiting.set(call, nowMs + Math.max(backoffAfter(call.waitCount, OUTAGE_BACKOFF), retryAfterMs))
     return reason
   }

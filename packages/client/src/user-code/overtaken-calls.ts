@@ -1,0 +1,78 @@
+/** An outage is probed with one new item this often, once a call has waited that long. */
+const PROBE_EVERY_MS = 3_000
+const PROBED_MAX = 100
+const OVERTAKEN_MAX = 1_000
+/** A rate limit lets some calls succeed too. Each success frees only a few slots, so that it cannot start a flood. */
+const SLOTS_PER_SUCCESS = 2
+const SLOTS_MAX = 20
+const RETRY_EVERY_MS = 1_000
+
+/**
+ * The calls that wait for an outage without a slot. Where items have no order, an outage that affects only some of them,
+ * such as that of one customer's server, must not stop the others. It has no effects.
+ */
+export class OvertakenCalls<Call> {
+  /** The one that has failed least recently is first. */
+  readonly #waiting = new Set<Call>()
+  readonly #running = new Set<Call>()
+  #freedCount = 0
+  #probedCount = 0
+  #probeAtMs = 0
+  #retryAtMs = 0
+  #isRecovering = false
+
+  get waiting(): ReadonlySet<Call> {
+    return this.#waiting
+  }
+
+  /** They are retried one at a time, until a call that has waited succeeds. */
+  get dueMs(): number {
+    if (this.#waiting.size === 0) return Number.POSITIVE_INFINITY
+    if (this.#isRecovering) return 0
+    return this.#running.size === 0 ? this.#retryAtMs : Number.POSITIVE_INFINITY
+  }
+
+  /** Takes a call that has waited since `sinceMs`, if it may give up its slot. */
+  offer(call: Call, sinceMs: number, nowMs: number): boolean {
+    if (this.#waiting.size + this.#running.size >= OVERTAKEN_MAX) return false
+    if (this.#freedCount > 0) this.#freedCount -= 1
+    else if (this.#probedCount < PROBED_MAX && nowMs >= Math.max(this.#probeAtMs, sinceMs + PROBE_EVERY_MS)) {
+      this.#probedCount += 1
+      this.#probeAtMs = nowMs + PROBE_EVERY_MS
+    } else return false
+    if (this.#waiting.size === 0) this.#retryAtMs = nowMs + RETRY_EVERY_MS
+    this.#waiting.add(call)
+    return true
+  }
+
+  takeDue(nowMs: number): Call | undefined {
+    if (this.dueMs > nowMs) return undefined
+    const [call] = this.#waiting
+    this.#waiting.delete(call!)
+    this.#running.add(call!)
+    return call
+  }
+
+  /** Call it only while calls wait. `hasWaited` is set if the successful call was one of those. */
+  onSucceeded(hasWaited: boolean): void {
+    this.#probedCount = 0
+    this.#isRecovering ||= hasWaited
+    this.#freedCount = hasWaited ? 0 : Math.min(SLOTS_MAX, this.#freedCount + SLOTS_PER_SUCCESS)
+  }
+
+  /** Notes a failure by an outage. Returns whether the call was taken from here, and so waits here again. */
+  onOutage(call: Call, startMs: number, nowMs: number): boolean {
+    this.#isRecovering = false
+    if (!this.#running.delete(call)) return false
+    // Slow failures must leave a single slot to the other items for half of the time.
+    this.#retryAtMs = nowMs + Math.max(RETRY_EVERY_MS, nowMs - startMs)
+    this.#waiting.add(call)
+    return true
+  }
+
+  /** Returns whether the call was waiting here. */
+  remove(call: Call): boolean {
+    this.#running.delete(call)
+    return this.#waiting.delete(call)
+  }
+}
