@@ -4,8 +4,16 @@ import { defineSource, RetriableError } from '@ottla/connect'
 import { startPlatform } from '@ottla/testing'
 import { expect, it, onTestFinished } from 'vitest'
 import { runOttla } from '../testing/run-ottla.ts'
+import { formatProblem } from './service-health.ts'
 
 const WITHIN = { timeout: 120_000, interval: 500 }
+
+it('puts the remedy before a long cause', () => {
+  const detail = `the server responded with ${'<p>Bad gateway</p>'.repeat(50)}`
+  expect(
+    formatProblem({ problem: 'stopped', kind: 'task', name: 'hook/0', detail, sinceMs: null, remedy: 'Restart it' }),
+  ).toBe(`stopped: task hook/0. Restart it. Cause: ${detail}`)
+})
 
 it('lists what does not work, and changes the exit code and the JSON only with --services', async () => {
   let isDown = true

@@ -77,5 +77,11 @@ export function formatSince(sinceMs: number | null): string {
 }
 
 export function formatProblem({ problem, kind, name, detail, sinceMs, remedy }: WorkProblem): string {
-  return `${problem}: ${kind} ${name}${formatSince(sinceMs)}: ${detail.replace(/\.$/, '')}${remedy ? `. ${remedy}` : ''}`
+  const subject = `${problem}: ${kind} ${name}${formatSince(sinceMs)}`
+  const cause = detail.replace(/\.$/, '')
+  if (!remedy) return `${subject}: ${cause}`
+  // A long cause, such as a server's whole response, would hide the remedy.
+  return cause.length > 500
+    ? `${subject}. ${remedy.replace(/\.$/, '')}. Cause: ${cause}`
+    : `${subject}: ${cause}. ${remedy}`
 }

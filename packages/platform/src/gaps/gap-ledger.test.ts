@@ -80,3 +80,11 @@ test('folds the gaps beyond its limit into one entry, which can be acknowledged 
   open().report({ code: 'FIELD_DROPPED', subject: 'note' }, 'stop')
   expect([stored.size, open().list()[0]!.subject]).toEqual([201, 'note'])
 })
+
+test('keeps the remedy of a gap whose detail is longer than a stored message', () => {
+  const messages: string[] = []
+  const ledger = new GapLedger({ clock: { now: () => 0 }, save: (_, entry) => void messages.push(entry!.message) })
+  const detail = `orders: the database has rejected INSERT INTO orders VALUES ${'($1, $2), '.repeat(200)}`
+  ledger.report({ code: 'TABLE_STOPPED', subject: 'orders', detail, remedy: 'Correct the row' }, 'continue')
+  expect(messages).toEqual([expect.stringMatching(/^.{20,200}\. Correct the row\. Details: orders: the database/)])
+})

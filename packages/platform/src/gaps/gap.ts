@@ -19,10 +19,16 @@ export interface Gap {
 /** Whether a part goes on after a certain gap that nobody has acknowledged. */
 export type GapPolicy = 'continue' | 'stop'
 
+const LEADING_DETAIL_LENGTH_MAX = 500
+
 /** Returns what has happened and what to do, without a final full stop. */
 export function formatGap({ code, subject, detail, remedy }: Gap): string {
   const kind = gapKinds[code]
-  const parts = [detail ?? `${subject}: ${kind.cause}`, remedy ?? kind.remedy]
+  const advice = remedy ?? kind.remedy
+  // A long detail, such as a database's error, comes last. It would hide the remedy, which a stored message then loses.
+  if (detail !== undefined && detail.length > LEADING_DETAIL_LENGTH_MAX && advice !== '')
+    return `${kind.cause}. ${advice}. Details: ${detail}`
+  const parts = [detail ?? `${subject}: ${kind.cause}`, advice]
   return parts.filter((part) => part !== '').join('. ')
 }
 
