@@ -264,6 +264,10 @@ it("takes the node id from Debezium's variable, unless 0.5.0 has written data as
   expect(plan('BROKER_ID=4').config.nodeId).toBe(1)
 })
 
+it("is node 1 if Debezium's NODE_ROLE comes without an id", () => {
+  expect(plan('NODE_ROLE=combined\nKAFKA_CONTROLLER_QUORUM_VOTERS=1@kafka:9093').config.nodeId).toBe(1)
+})
+
 it("accepts Debezium's variables for KRaft, but keeps the replication of a node with roles of its own", () => {
   const variables = 'NODE_ID=2\nKAFKA_CONTROLLER_QUORUM_VOTERS=2@kafka:9093\nADVERTISED_HOST_NAME=kafka'
   expect(plan(variables).settings).toMatchObject({

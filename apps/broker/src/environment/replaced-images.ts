@@ -111,7 +111,7 @@ export const debezium: ReplacedImage = {
     ADVERTISED_PORT: 'advertised.port',
   },
   topicsVariable: 'CREATE_TOPICS',
-  unsupported: ['HOST_NAME', 'CONTROLLER_PORT', 'LOG_LEVEL', 'HEAP_OPTS', 'JMXPORT'],
+  unsupported: ['HOST_NAME', 'PORT', 'CONTROLLER_PORT', 'LOG_LEVEL', 'HEAP_OPTS', 'JMXPORT'],
   defaults:
     "Node 1 advertises the container's IP address. Internal topics have one replica, unless `KAFKA_PROCESS_ROLES` is set.",
   data: [{ volumes: ['/kafka/data'], directory: '/kafka/data/{id}' }],
