@@ -27,6 +27,11 @@ writeFileSync(
   JSON.stringify({ extends: join(root, 'tsconfig.base.json'), compilerOptions, files }),
 )
 
+const TASK_ORDER = [
+  ...['Connecting and logging in', 'Producing', 'Consuming', 'Queues', 'Serializing'],
+  ...['Operators and their options', 'Windows and time', 'Writing processors', 'State stores', 'Defining a plug-in'],
+]
+
 const app = await Application.bootstrapWithPlugins({
   name: 'Ottla API reference',
   entryPoints: files,
@@ -44,7 +49,7 @@ const app = await Application.bootstrapWithPlugins({
   readme: 'none',
   router: 'ottla',
   sluggerConfiguration: { lowercase: false },
-  groupOrder: ['Main entry points', 'Constructors', 'Functions', 'Classes', '*', 'Not exported'],
+  groupOrder: ['Main entry points', ...TASK_ORDER, 'Constructors', 'Functions', 'Classes', '*', 'Not exported'],
   useFirstParagraphOfCommentAsSummary: true,
   includeHierarchySummary: false,
   navigation: { includeGroups: true, includeFolders: false },
@@ -54,6 +59,9 @@ const app = await Application.bootstrapWithPlugins({
 
 /** The ids of all classes. TypeDoc reports a class as an interface if only its type is exported. */
 const classes = new Set()
+
+/** The source file of each declaration, by its id. */
+const sourceFiles = new Map()
 
 /** Gives pages addresses such as `client/class-Producer.html`. */
 class Router extends KindRouter {
@@ -75,6 +83,7 @@ const listSymbols = (project) => project.children.flatMap((module) => module.chi
 app.converter.on(Converter.EVENT_CREATE_DECLARATION, (context, symbol) => {
   const declaration = context.getSymbolFromReflection(symbol)?.declarations?.[0]
   if (declaration && TypeScript.isClassDeclaration(declaration)) classes.add(symbol.id)
+  if (declaration) sourceFiles.set(symbol.id, declaration.getSourceFile().fileName)
   const module = modules[files.indexOf(declaration?.fileName)]
   if (module === undefined) return
   symbol.name = module.name
@@ -101,11 +110,12 @@ app.converter.on(
     }
     const used = findUsedSymbols(project)
     for (const symbol of listSymbols(project)) {
-      const { internalNames } = modules.find(({ name }) => name === symbol.parent.name)
+      const { internalNames, groups } = modules.find(({ name }) => name === symbol.parent.name)
       // The type `typeof module` would repeat a whole module under the path of its file.
       const isRepeated = symbol.kindOf(Kind.SomeModule) && !exported.has(symbol)
       if (!used.has(symbol) || isRepeated || internalNames.includes(symbol.name)) project.removeReflection(symbol)
       else if (!exported.has(symbol)) addToGroup(symbol, 'Not exported')
+      else if (groups !== undefined) addToGroup(symbol, findGroup(symbol, groups))
       else if (commentOf(symbol)?.getTag('@example')) addToGroup(symbol, 'Main entry points')
     }
   },
@@ -124,6 +134,14 @@ function findUsedSymbols(project) {
     }
   }
   return used
+}
+
+function findGroup(symbol, { main, tasks }) {
+  if (main.includes(symbol.name)) return 'Main entry points'
+  // A name that an earlier module exports too is a reference to that one.
+  const { id } = symbol.isReference() ? symbol.getTargetReflectionDeep() : symbol
+  const file = sourceFiles.get(id)?.slice(root.length) ?? ''
+  return tasks.find(([, pattern]) => new RegExp(pattern).test(`${file}#${symbol.name}`))[0]
 }
 
 function addToGroup(symbol, text) {

@@ -124,6 +124,7 @@ describe('the real site', { tags: 'long' }, () => {
     ['publishes their Markdown', 'docs/broker/topics.md', '# Managing topics'],
     ['shows the examples of the API', 'api/client/function-connect.html', 'Example'],
     ['links the types of members', 'api/client/class-Admin.html', 'class-TopicAdmin.html"'],
+    ['groups the names of the API by task', 'api/client/index.html', 'Administering'],
     ['shows public constructors', 'api/streams/class-KafkaStreams.html', 'id="constructor"'],
   ])('%s', (_, url, expected) => {
     expect(read(url)).toMatch(expected)

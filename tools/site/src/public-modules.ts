@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { API_GROUPS, type ApiGroups } from './api-groups.ts'
 
 /** A module that applications import, and that therefore has an API reference. */
 export interface PublicModule {
@@ -12,6 +13,7 @@ export interface PublicModule {
   source: string
   publicNames: string[]
   internalNames: string[]
+  groups: ApiGroups | undefined
 }
 
 /** These modules come first. The others get their package's description as their summary. */
@@ -54,6 +56,7 @@ export function readPublicModules(root: string): PublicModule[] {
       source: join(root, folder, exports[['.', ...subpath].join('/')].source),
       publicNames: listNames('public'),
       internalNames: listNames('internal'),
+      groups: API_GROUPS[name],
     }
   })
 }
