@@ -25,6 +25,8 @@ const dist = join(folder, 'dist')
 const MODULE_URL = "const moduleUrl = require('node:url').pathToFileURL(__filename).href;"
 /** Stands for the path from a chunk to dist/cjs, which is not known until esbuild has placed the chunk. */
 const CJS_FOLDER = 'ottla-cjs-folder'
+/** A member with the tag `@internal`, as tsc prints it. Without its declaration, an editor does not offer it. */
+const INTERNAL_MEMBER = /^( +)\/\*\*(?:(?!\*\/)[\s\S])*?@internal\b[\s\S]*?\*\/\n(?:.*\n)*?\1(?! ).*;\n/gm
 const library = { ...readManifest(folder), folder }
 const { exports, files, devDependencies = {}, prebundled, facade } = library
 const entries = Object.values(exports).filter((entry) => entry.source !== undefined)
@@ -174,6 +176,7 @@ function copyTypes(name) {
   const text = readFileSync(`${source}.d.ts`, 'utf8')
   const imported = []
   const published = text
+    .replace(INTERNAL_MEMBER, '')
     .replace(/^.* from '(@[^/]+\/[^/']+).*/gm, (line, name) =>
       prebundled?.dependencies.includes(name)
         ? `// @ts-ignore These types are any unless ${name} is installed.\n${line}`

@@ -76,11 +76,9 @@ export class TopologyTestDriver extends Queryable {
   #isClosed = false
   #hasWarned = false
 
-  constructor(
-    topology: Topology,
-    { applicationId = 'test', startMs = 0, hasWatermark = false, ...settings }: TestDriverOptions = {},
-  ) {
+  constructor(topology: Topology, options: TestDriverOptions = {}) {
     super()
+    const { applicationId = 'test', startMs = 0, hasWatermark = false, ...settings } = options
     const known = [
       'applicationId',
       'startMs',

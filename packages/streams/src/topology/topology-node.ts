@@ -58,30 +58,49 @@ export type StreamPartitioner<K, V> = (
 export type TopicNameExtractor<K, V> = (key: K, value: V, metadata: RecordMetadata | undefined) => string
 
 export interface SourceNode {
+  /** Marks a node that reads topics. */
   readonly kind: 'source'
+  /** The name of the node. */
   readonly name: string
+  /** The topics that it reads. */
   readonly topics: readonly string[] | RegExp
+  /** The serde of the keys, if it has one. */
   readonly key: Serde<unknown>
+  /** The serde of the values, if it has one. */
   readonly value: Serde<unknown>
+  /** Where it starts if the application has no committed offset. */
   readonly reset: OffsetReset | undefined
+  /** Returns a record's event time, in place of the application's `defaultTimestampExtractor`. */
   readonly timestamps: TimestampExtractor | undefined
+  /** Whether it drops records whose value is null. */
   readonly skipsTombstones?: boolean | undefined
 }
 
 export interface ProcessorNode {
+  /** Marks a node that runs a processor. */
   readonly kind: 'processor'
+  /** The name of the node. */
   readonly name: string
+  /** The names of the nodes whose records it receives. */
   readonly parents: readonly string[]
+  /** Creates the processor for a task. */
   readonly make: () => Processor<unknown, unknown, unknown, unknown>
 }
 
 export interface SinkNode {
+  /** Marks a node that writes to a topic. */
   readonly kind: 'sink'
+  /** The name of the node. */
   readonly name: string
+  /** The names of the nodes whose records it receives. */
   readonly parents: readonly string[]
+  /** The topic that it writes, or a function that chooses one for each record. */
   readonly topic: string | TopicNameExtractor<unknown, unknown>
+  /** The serde of the keys, if it has one. */
   readonly key: Serde<unknown>
+  /** The serde of the values, if it has one. */
   readonly value: Serde<unknown>
+  /** Chooses the partition of each record, in place of the hash of its key. */
   readonly partitioner: StreamPartitioner<unknown, unknown> | undefined
 }
 

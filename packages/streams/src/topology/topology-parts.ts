@@ -10,11 +10,13 @@ export interface InternalTopic {
 }
 
 export interface StoreEntry {
+  /** Creates the store for a task. */
   readonly builder: StoreBuilder
   /** The processors connected to the store. */
   readonly users: Set<string>
   /** The input topic that serves as the store's changelog, if any. */
   sourceTopic: string | undefined
+  /** Whether every instance has all of the store's entries. */
   readonly isGlobal: boolean
 }
 

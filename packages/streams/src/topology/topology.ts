@@ -94,11 +94,11 @@ export interface StoreDefaults {
  * ```
  */
 export class Topology implements TopologyParts {
-  /** @internal */
+  /** The sources, processors and sinks, by their names. */
   readonly nodes = new Map<string, TopologyNode>()
-  /** @internal */
+  /** The stores, by their names. */
   readonly stores = new Map<string, StoreEntry>()
-  /** @internal */
+  /** The repartition topics, by their names without the application id. */
   readonly internalTopics = new Map<string, InternalTopic>()
   /** Groups of sources whose topics must have the same number of partitions. */
   readonly copartitioned: string[][] = []

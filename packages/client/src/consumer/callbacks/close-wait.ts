@@ -19,7 +19,8 @@ export interface ConsumerCloseOptions {
 }
 
 /** Returns how long `close` waits. Only a handler or a loop body gets more than its default from `client.close`. */
-export function chooseCloseMs({ timeoutMs, waitMsMax }: ConsumerCloseOptions, defaultMs: number): number {
+export function chooseCloseMs(options: ConsumerCloseOptions, defaultMs: number): number {
+  const { timeoutMs, waitMsMax } = options
   if (waitMsMax === undefined) return timeoutMs ?? defaultMs
   return Math.min(timeoutMs ?? (defaultMs === STEP_CLOSE_MS ? waitMsMax : defaultMs), waitMsMax)
 }

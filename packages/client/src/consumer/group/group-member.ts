@@ -39,6 +39,11 @@ export interface GroupMemberOptions {
   readonly onFailed: (error: unknown) => void
 }
 
+interface LeaveOptions {
+  /** Makes a static member leave too, so that it gives up its assignment. Default: false. */
+  readonly isForGood?: boolean
+}
+
 /**
  * The state of a classic group member:
  *
@@ -142,7 +147,7 @@ export class GroupMember {
    * Leaves the group immediately, in any state. Unless `isForGood` is set, a static member only stops its heartbeats,
    * so that it keeps its assignment if it returns.
    */
-  async leave(reason: string, { isForGood = false } = {}): Promise<void> {
+  async leave(reason: string, { isForGood = false }: LeaveOptions = {}): Promise<void> {
     // A failed member still has its id and must leave, or the group would wait for its session to expire.
     if (this.#isLeaving && this.#memberId === '') return this.#rebalances
     this.#isLeaving = true
