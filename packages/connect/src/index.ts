@@ -67,6 +67,7 @@ export type { RecordChanges, TransformResult, TransformTask } from './define/rec
 export type { SettingsOf, SettingsShape } from './define/settings.ts'
 export type { TrackingSinkContext, TrackingSinkDefinition } from './define/tracking-sink.ts'
 export { defineTrackingSink } from './define/tracking-sink.ts'
+export { formatValueAsJson } from './define/value-json.ts'
 export type {
   Converter,
   ConverterPlugin,
