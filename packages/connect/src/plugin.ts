@@ -66,7 +66,9 @@ export interface Transformation {
 
 /** The context that a worker passes to the `start` of a transform. */
 export interface TransformContext {
+  /** The name of the connector. */
   readonly connectorName: string
+  /** Writes to the worker's log. */
   readonly logger: Logger
   /** Aborted when the task must stop. */
   readonly signal: AbortSignal
@@ -78,12 +80,15 @@ export interface RecordMapper {
   readonly concurrency: number
   /** Called once, before the first record. */
   open(context: TransformContext): Promise<void>
+  /** Returns the records that replace one record. An empty array drops it. */
   map<R extends ConnectRecord>(record: R, call: CallContext): R[] | Promise<R[]>
+  /** Releases timers and connections when the task stops. */
   close(): void | Promise<void>
 }
 
 /** Describes a transform that has `start`, and creates instances of it. */
 export interface MapperPlugin extends Plugin<RecordMapper>, Pick<TransformationPlugin, 'keepsTopic'> {
+  /** Marks a transform. */
   readonly kind: 'transformation'
 }
 
@@ -101,7 +106,9 @@ export interface Plugin<T> {
   readonly className: string
   /** Other accepted names for the plug-in. */
   readonly aliases?: readonly string[]
+  /** The version of the plug-in, as `ottla connect plugins` shows it. */
   readonly version?: string
+  /** The declarations of the plug-in's settings. */
   readonly config: ConfigDef
   /** The Java plug-in that this one replaces. */
   readonly original?: Original

@@ -3,8 +3,11 @@ import type { ConnectSchema, ConnectValue } from '@ottla/connect-data'
 
 /** A record header with its deserialized value. `schema` is null for a schemaless value. */
 export interface ConnectHeader {
+  /** The name of the header. */
   readonly key: string
+  /** The schema of the value, or null if it has none. */
   readonly schema: ConnectSchema | null
+  /** The value of the header. */
   readonly value: ConnectValue
   /** The bytes from which the default converter guessed the value. A guess can lose data: `007` and `7:30` become 7. */
   readonly inferredFrom?: Uint8Array | null
@@ -12,13 +15,17 @@ export interface ConnectHeader {
 
 /** The fields that source and sink records have in common. */
 export interface ConnectRecord<K = ConnectValue, V = ConnectValue> {
+  /** The name of the topic. */
   readonly topic: string
   /** The partition, or null to let the producer choose. */
   readonly partition: number | null
   /** The key's schema, or null for a schemaless key. */
   readonly keySchema: ConnectSchema | null
+  /** The key, or null if the record has none. */
   readonly key: K
+  /** The schema of the value, or null if it has none. */
   readonly valueSchema: ConnectSchema | null
+  /** The value, or null for a tombstone. */
   readonly value: V
   /** Milliseconds since the Unix epoch, or null if the record has no timestamp. */
   readonly timestamp: number | null
@@ -28,16 +35,21 @@ export interface ConnectRecord<K = ConnectValue, V = ConnectValue> {
 
 /** A record that was read from a topic and is delivered to a sink task. */
 export interface SinkRecord<K = ConnectValue, V = ConnectValue> extends ConnectRecord<K, V> {
+  /** Marks a record that was read from a topic. */
   readonly kind: 'sink'
   readonly partition: number
+  /** The position of the record in its partition. */
   readonly offset: number
+  /** Whether the producer or the broker has set the timestamp. */
   readonly timestampType: TimestampType
   /**
    * The topic that the record was read from, before any transforms. Offsets are committed by original topic, partition
    * and offset.
    */
   readonly originalTopic: string
+  /** The partition from which the record was read, even if a transform has changed `partition`. */
   readonly originalPartition: number
+  /** The offset from which the record was read. */
   readonly originalOffset: number
   /**
    * Tells the record from one with the same offset in an earlier topic of that name, or from one that a failover or a
@@ -61,8 +73,14 @@ export type SourcePosition = Readonly<Record<string, ConnectValue>>
 
 /** A record that a source task has read and that will be written to a topic. */
 export interface SourceRecord<K = ConnectValue, V = ConnectValue> extends ConnectRecord<K, V> {
+  /** Marks a record that a source has returned. */
   readonly kind: 'source'
+  /** Identifies what the record was read from, such as a file or a table, as plain JSON. */
   readonly sourcePartition: SourcePosition | null
+  /**
+   * The record's position there, as plain JSON. After a restart, `context.offsetOf` returns the last one that was
+   * stored.
+   */
   readonly sourceOffset: SourcePosition | null
 }
 
@@ -70,7 +88,10 @@ export interface SourceRecord<K = ConnectValue, V = ConnectValue> extends Connec
  * A record as `poll` returns it. Only `topic` is required. Other fields default to null, and headers to none. The key
  * and value may have any type, because the converter validates them.
  */
-export type SourceRecordInput = Partial<SourceRecord<unknown, unknown>> & { readonly topic: string }
+export type SourceRecordInput = Partial<SourceRecord<unknown, unknown>> & {
+  /** The topic to write the record to. */
+  readonly topic: string
+}
 
 /** Completes a SourceRecordInput by filling in the defaults, as the worker does after `poll`. */
 export function sourceRecord(input: SourceRecordInput): SourceRecord {

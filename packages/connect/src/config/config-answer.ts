@@ -2,25 +2,41 @@ import { type ConfigDef, type ConfigKey, type Properties, validateConfig } from 
 
 /** A setting's definition in the format of Connect's REST API. */
 export interface ConfigKeyAnswer {
+  /** The name of the setting. */
   readonly name: string
+  /** The type of the value, such as `STRING` or `INT`. */
   readonly type: string
+  /** Whether the setting must be given, because it has no default. */
   readonly required: boolean
+  /** The default as a string, or null if there is none. */
   readonly default_value: string | null
+  /** How prominently a form should show the setting. */
   readonly importance: string
+  /** The description of the setting. */
   readonly documentation: string
+  /** The heading under which a form shows the setting. */
   readonly group: string | null
+  /** The position of the setting in its group. */
   readonly order_in_group: number
+  /** How wide its field in a form should be. */
   readonly width: string
+  /** The label of its field in a form. */
   readonly display_name: string
+  /** The settings whose meaning depends on this one. */
   readonly dependents: readonly string[]
 }
 
 /** A setting's value and validation errors in the format of Connect's REST API. */
 export interface ConfigValueAnswer {
+  /** The name of the setting. */
   readonly name: string
+  /** The value as a string, or null if it has none. */
   readonly value: string | null
+  /** The values that a form may offer. */
   readonly recommended_values: readonly string[]
+  /** The reasons for which the value is invalid. It is empty for a valid one. */
   readonly errors: readonly string[]
+  /** Whether a form should show the setting. */
   readonly visible: boolean
 }
 
@@ -33,7 +49,12 @@ export function describeConfig(def: ConfigDef): readonly ConfigKeyAnswer[] {
 export function answerConfig(
   def: ConfigDef,
   properties: Properties,
-): readonly { readonly definition: ConfigKeyAnswer; readonly value: ConfigValueAnswer }[] {
+): readonly {
+  /** The declaration of the setting. */
+  readonly definition: ConfigKeyAnswer
+  /** Its value, with any errors. */
+  readonly value: ConfigValueAnswer
+}[] {
   return validateConfig(def, properties).map(({ name, value, errors }) => {
     const key = def[name]!
     const shown = key.type === 'PASSWORD' && value !== null ? HIDDEN : textOf(value)

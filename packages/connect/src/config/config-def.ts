@@ -9,19 +9,27 @@ export type ConfigType = 'BOOLEAN' | 'STRING' | 'INT' | 'SHORT' | 'LONG' | 'DOUB
 
 /** The definition of one plug-in setting, including the display hints that consoles use. */
 export interface ConfigKey {
+  /** The type of the value, such as `STRING` or `INT`. */
   readonly type: ConfigType
   /** The default value. A setting without a default is required. */
   readonly default?: unknown
+  /** How prominently a form should show the setting. */
   readonly importance: 'HIGH' | 'MEDIUM' | 'LOW'
+  /** The description of the setting. */
   readonly doc: string
   /** Returns the reason why a value is invalid, or undefined if it is valid. */
   readonly check?: (value: never) => string | undefined
   /** Values that a console can suggest. */
   readonly recommended?: readonly string[]
+  /** The heading under which a form shows the setting. */
   readonly group?: string
+  /** The position of the setting in its group. */
   readonly orderInGroup?: number
+  /** How wide its field in a form should be. */
   readonly width?: 'NONE' | 'SHORT' | 'MEDIUM' | 'LONG'
+  /** The label of its field in a form. */
   readonly displayName?: string
+  /** The settings whose meaning depends on this one. */
   readonly dependents?: readonly string[]
 }
 
@@ -43,8 +51,11 @@ export type ConfigOf<Def extends ConfigDef> = {
 
 /** A setting's parsed value and its validation errors. */
 export interface ConfigValue {
+  /** The name of the setting. */
   readonly name: string
+  /** The parsed value. */
   readonly value: unknown
+  /** The reasons for which the value is invalid. It is empty for a valid one. */
   readonly errors: readonly string[]
 }
 

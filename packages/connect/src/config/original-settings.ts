@@ -4,14 +4,40 @@ import type { ConfigDef, Properties } from './config-def.ts'
 
 /** How a plug-in treats a setting of the Java plug-in that it replaces, if it does not declare that setting. */
 export type OriginalSetting =
-  | { readonly status: 'supported'; readonly note: string }
-  | { readonly status: 'fixed'; readonly values: readonly string[]; readonly note: string }
-  | { readonly status: 'unsupported'; readonly note: string }
-  | { readonly status: 'no effect'; readonly note: string }
   | {
+      /** The plug-in honours the setting. */
+      readonly status: 'supported'
+      /** An explanation for the user, in warnings and in the reference. */
+      readonly note: string
+    }
+  | {
+      /** Only the values in `values` are accepted. */
+      readonly status: 'fixed'
+      /** The values that describe what the plug-in does anyway. */
+      readonly values: readonly string[]
+      /** An explanation for the user, in warnings and in the reference. */
+      readonly note: string
+    }
+  | {
+      /** A new config with this setting is rejected. */
+      readonly status: 'unsupported'
+      /** An explanation for the user, in warnings and in the reference. */
+      readonly note: string
+    }
+  | {
+      /** The setting is accepted with a warning, and changes nothing. */
+      readonly status: 'no effect'
+      /** An explanation for the user, in warnings and in the reference. */
+      readonly note: string
+    }
+  | {
+      /** The setting has another name in this plug-in. */
       readonly status: 'renamed'
+      /** Its name in this plug-in. */
       readonly to: string
+      /** Converts its value to this plug-in's settings, if the new name is not enough. */
       readonly translate?: ((value: string) => Properties) | undefined
+      /** An explanation for the user, in warnings and in the reference. */
       readonly note: string
     }
 

@@ -9,6 +9,7 @@ import type { SinkRecord, SourcePosition, SourceRecord, SourceRecordInput } from
 
 /** The context that a worker passes to a connector and to each of its tasks. */
 export interface ConnectorContext {
+  /** The name of the connector. */
   readonly connectorName: string
   /**
    * All settings as strings, including those that the connector does not declare. Config provider references are
@@ -17,6 +18,7 @@ export interface ConnectorContext {
   readonly properties: Properties
   /** A logger that adds the connector's name and the task ID to each line. */
   readonly logger: Logger
+  /** The worker's clock, disk, network and random numbers, which a simulation can replace. */
   readonly platform: Platform
   /** Aborted when the connector or task must stop. Pass it to any operation that waits. */
   readonly signal: AbortSignal
@@ -28,13 +30,20 @@ export interface ConnectorContext {
    */
   reportGap?(
     gap: Gap | readonly Gap[] | string,
-    options?: { readonly isCertain?: boolean; readonly onGap?: GapPolicy },
+    options?: {
+      /** For a gap that is given as a string: false if the copy may still be right. Default: true. */
+      readonly isCertain?: boolean
+      /** Whether the task stops at this gap, in place of `task.on.gap`. */
+      readonly onGap?: GapPolicy
+    },
   ): void
   /** The connector's converters and transforms. A worker passes them to `validate` and `warnings`. */
   readonly pipeline?: PipelineSettings
   /** Small JSON objects that outlast the task. They are kept by connector name, and are not part of its offsets. */
   readonly notes?: {
+    /** Returns the note with this name, or null if there is none. */
     read(name: string): Promise<SourcePosition | null>
+    /** Stores a note under this name, in place of an earlier one. */
     store(name: string, note: SourcePosition): Promise<void>
   }
 }
@@ -63,8 +72,20 @@ export type SettingProblems = Readonly<Record<string, string | undefined>>
  * a config that has run before: a stored one, or a standalone worker's file.
  */
 export type SettingWarning =
-  | { readonly setting: string; readonly message: string; readonly failsRecords?: boolean }
-  | { readonly setting: string; readonly gap: Gap }
+  | {
+      /** The name of the setting that the warning is about. */
+      readonly setting: string
+      /** The text of the warning. */
+      readonly message: string
+      /** Whether records will fail with this config. */
+      readonly failsRecords?: boolean
+    }
+  | {
+      /** The name of the setting that the warning is about. */
+      readonly setting: string
+      /** The gap that the setting can cause. */
+      readonly gap: Gap
+    }
 
 /** A converter or transform of a connector. */
 export interface StepSettings {
@@ -78,8 +99,11 @@ export interface StepSettings {
 
 /** The converters and transforms that a connector's tasks use. A converter may come from the worker's settings. */
 export interface PipelineSettings {
+  /** The converter of the keys, with its settings. */
   readonly key: StepSettings
+  /** The converter of the values, with its settings. */
   readonly value: StepSettings
+  /** The transforms with their settings, in the order in which they run. */
   readonly transforms: readonly StepSettings[]
 }
 
@@ -104,7 +128,9 @@ interface ConnectorPlugin {
   readonly aliases?: readonly string[]
   /** The `task.class` written to the task configs. Only Java workers in the same group read it. */
   readonly taskClassName?: string
+  /** The version of the plug-in, as `ottla connect plugins` shows it. */
   readonly version: string
+  /** The declarations of the plug-in's settings. */
   readonly config: ConfigDef
   /** Other default values of its settings, which the setting `defaults` selects. */
   readonly defaults?: DefaultsTables
@@ -137,6 +163,7 @@ interface ConnectorPlugin {
 
 /** A source connector as a worker loads it. Create one with `defineSource`. */
 export interface SourcePlugin extends ConnectorPlugin {
+  /** Marks a source connector. */
   readonly kind: 'source'
   /** Returns the topics that it can write, with `*` for any characters, or undefined if the settings do not tell. */
   listTopics?(properties: Properties): readonly string[] | undefined
@@ -167,6 +194,7 @@ export interface ChangeSupport {
 
 /** A sink connector as a worker loads it. Create one with `defineSink`. */
 export interface SinkPlugin extends ConnectorPlugin {
+  /** Marks a sink connector. */
   readonly kind: 'sink'
   /** Says which changes the sink applies, if it keeps one row for each key. */
   applies?(properties: Properties): ChangeSupport | undefined
@@ -190,7 +218,9 @@ export interface SinkPlugin extends ConnectorPlugin {
 
 /** A source partition and its offset. A null offset removes the stored offset. */
 export interface PlaceOffset {
+  /** Identifies what is read, such as a file or a table. */
   readonly partition: SourcePosition
+  /** The position in it, or null to remove the stored one. */
   readonly offset: SourcePosition | null
 }
 
@@ -228,6 +258,7 @@ export interface TransactionContext {
 
 /** The topic, partition and offset to which a record was written. */
 export interface RecordMetadata extends TopicPartition {
+  /** The offset at which the record was written. */
   readonly offset: number
 }
 
@@ -260,7 +291,9 @@ export interface SourceTask {
 
 /** Identifies one partition of a topic. */
 export interface TopicPartition {
+  /** The name of the topic. */
   readonly topic: string
+  /** The number of the partition, counted from 0. */
   readonly partition: number
 }
 
@@ -272,6 +305,7 @@ export interface PartitionOffset extends TopicPartition {
 
 /** A sink offset that a user sets. Null removes the committed offset. */
 export interface AlteredOffset extends TopicPartition {
+  /** The offset of the next record to read, or null to remove the committed offset. */
   readonly offset: number | null
 }
 
@@ -302,8 +336,11 @@ export interface SinkReader {
 
 /** Selects gaps by their subjects, and optionally by their code and the time of their last occurrence. */
 export interface RepairedGaps {
+  /** The subjects of the gaps, such as the names of tables. */
   readonly subjects: readonly string[]
+  /** Selects only the gaps with this code. */
   readonly code?: Gap['code']
+  /** Selects only the gaps that last occurred before this time, in milliseconds since 1970. */
   readonly beforeMs?: number
 }
 

@@ -39,6 +39,7 @@ interface ConnectorDefinition<Shape extends SettingsShape, Offset> {
   readonly taskClassName?: string
   /** Defaults to 1.0.0. */
   readonly version?: string
+  /** A zod schema with a description for each setting, by the setting's name. */
   readonly settings: Shape
   /** Other default values of its settings, which the setting `defaults` selects. */
   readonly defaults?: DefaultsTables
@@ -251,7 +252,9 @@ export interface TransformDefinition<Shape extends SettingsShape> {
   readonly name: string
   /** Other accepted names, such as the Java classes that this transform replaces. */
   readonly aliases?: readonly string[]
+  /** The version of the plug-in, as `ottla connect plugins` shows it. */
   readonly version?: string
+  /** A zod schema with a description for each setting, by the setting's name. */
   readonly settings: Shape
   /** The Java transform that this one replaces, with those of its settings that `settings` does not declare. */
   readonly original?: Original
@@ -316,7 +319,10 @@ export function defineTransform<Shape extends SettingsShape, Key = unknown, Valu
  */
 export function defineTransform<Shape extends SettingsShape>(
   definition: TransformDefinition<Shape>,
-): TransformationPlugin & { readonly kind: 'transformation' }
+): TransformationPlugin & {
+  /** Marks a transform. */
+  readonly kind: 'transformation'
+}
 export function defineTransform<Shape extends SettingsShape>(
   definition: TransformDefinition<Shape> | TypedTransformDefinition<Shape, unknown, unknown>,
 ): MapperPlugin | TransformationPlugin {

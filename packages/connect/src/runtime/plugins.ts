@@ -26,11 +26,23 @@ export type ConnectorPlugin = SourcePlugin | SinkPlugin
 /** Any plug-in that a package can add to a worker. A plug-in without a `kind` is a transform. */
 export type AnyPlugin =
   | ConnectorPlugin
-  | (Plugin<Transformation> & { readonly kind?: 'transformation' })
+  | (Plugin<Transformation> & {
+      /** Marks a transform. */
+      readonly kind?: 'transformation'
+    })
   | MapperPlugin
-  | (Plugin<Predicate> & { readonly kind: 'predicate' })
-  | (ConverterPlugin & { readonly kind: 'converter' })
-  | (Plugin<HeaderConverter> & { readonly kind: 'header_converter' })
+  | (Plugin<Predicate> & {
+      /** Marks a predicate. */
+      readonly kind: 'predicate'
+    })
+  | (ConverterPlugin & {
+      /** Marks a converter for keys and values. */
+      readonly kind: 'converter'
+    })
+  | (Plugin<HeaderConverter> & {
+      /** Marks a converter for headers. */
+      readonly kind: 'header_converter'
+    })
 
 /** The version reported for a plug-in that declares none: the Kafka release that the built-in plug-ins follow. */
 export const BUILT_IN_VERSION = '4.3.1'

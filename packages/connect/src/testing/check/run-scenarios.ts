@@ -14,6 +14,7 @@ export interface CheckOptions<System, Scenario extends string> {
    * `at-least-once`.
    */
   readonly delivery?: 'at-least-once' | 'exactly-once'
+  /** The scenarios to leave out. */
   readonly skip?: readonly Scenario[]
   /** The time limit for a connector call or for a record to arrive. Defaults to 10,000 ms. */
   readonly timeoutMs?: number
@@ -21,6 +22,7 @@ export interface CheckOptions<System, Scenario extends string> {
 
 /** The result of `checkSource` or `checkSink`. Each entry begins with the name of its scenario. */
 export interface CheckReport {
+  /** The mistakes that were found. It is empty if the connector has passed. */
   readonly problems: readonly string[]
   /** The scenarios that did not run, with the reason. */
   readonly skipped: readonly string[]

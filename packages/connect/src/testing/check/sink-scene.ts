@@ -14,7 +14,10 @@ export interface SinkSystem extends OutsideSystem {
    */
   record?(
     id: number,
-    options: { readonly isChanged: boolean },
+    options: {
+      /** Whether the record should have a changed schema, such as an additional field. */
+      readonly isChanged: boolean
+    },
   ): Partial<Pick<SinkRecord, 'key' | 'keySchema' | 'value' | 'valueSchema' | 'headers'>>
 }
 
