@@ -28,7 +28,7 @@ import type { ExclusiveRun } from '../user-code/exclusive-options.ts'
 import { HandlerWatch } from '../user-code/handler-watch.ts'
 import type { AcknowledgementOutcome } from './acknowledgements.ts'
 import { warnOfDroppedJobs } from './dropped-jobs.ts'
-import { createRetryPolicy, type ShareRetryOptions } from './retry-policy.ts'
+import { createRetryPolicy, type RetryPolicy, type ShareRetryOptions } from './retry-policy.ts'
 import { ShareFetcher } from './share-fetcher.ts'
 import { ShareMember } from './share-member.ts'
 import { ShareOutcomes } from './share-outcomes.ts'
@@ -100,6 +100,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   readonly #subscription: ShareSubscription
   readonly #outcomes: ShareOutcomes
   readonly #fetcher: ShareFetcher
+  readonly #retryPolicy: RetryPolicy
   readonly #member: ShareMember
   readonly #cleanUps: (() => void)[]
   /** The record or batch that a loop or `poll` delivered last. */
@@ -147,10 +148,11 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
     this.#subscription = subscription
     const { onAcknowledged, signal } = options
     this.#outcomes = new ShareOutcomes({ groupId, logger: cluster.logger, onAcknowledged })
+    this.#retryPolicy = createRetryPolicy(options.retry, cluster.random)
     this.#fetcher = new ShareFetcher({
       ...shared,
       watch: this.#watch,
-      retryPolicy: createRetryPolicy(options.retry, cluster.random),
+      retryPolicy: this.#retryPolicy,
       decoderOf: (topic) => subscription.decoderOf(topic),
       onData: () => waiter.wake(),
       onOutcome: (outcome) => this.#outcomes.report(outcome),
@@ -212,7 +214,7 @@ export class ShareConsumer<R extends AnyRecord = ShareRecord> implements AsyncIt
   run<const Options>(options: ShareRunOptions<R, ShareBatchOf<R>> & ExclusiveRun<Options>): Promise<void>
   async run(given: ShareRunOptions<R, ShareBatchOf<R>>): Promise<void> {
     const { defaults, send, admin } = this.#owner
-    const { options, policy } = parseRunOptions(given, defaults)
+    const { options, policy } = parseRunOptions(given, defaults, this.#retryPolicy(1))
     const reader = this.#beginReading(STEP_CLOSE_MS)
     const { tracing, logger } = this.#cluster
     const { groupId } = this.#config

@@ -43,10 +43,15 @@ export interface FailedDelivery {
   readonly deliveryCount: number
 }
 
-/** Checks the options. In the result, `onFailure` is an object only if the worker counts the attempts itself. */
+/**
+ * Checks the options. In the result, `onFailure` is an object only if the worker counts the attempts itself.
+ *
+ * @param backoffMs The consumer's first backoff, which also paces the calls of a held record.
+ */
 export function parseRunOptions<R, B>(
   options: ShareRunOptions<R, B>,
   defaults: DefaultsName | undefined,
+  backoffMs: number,
 ): { readonly options: ShareRunOptions<R, B>; readonly policy: CompletePolicy } {
   const { eachRecord, eachBatch, concurrency = 1, onFailure } = options
   rejectUnknownOptions('run', options, ['eachRecord', 'eachBatch', 'concurrency', 'onFailure', 'timeoutMs'])
@@ -61,7 +66,7 @@ export function parseRunOptions<R, B>(
     if ('retryTopics' in onFailure)
       throw new ClientError('invalid-argument', 'a share consumer has no retryTopics: set attempts and backoffMs')
     const hasOwnAttempts = (onFailure.attempts ?? onFailure.backoffMs ?? onFailure.deadLetterTopic) !== undefined
-    const policy = completePolicy(hasOwnAttempts ? onFailure : { ...onFailure, attempts: 1 }, {
+    const policy = completePolicy(hasOwnAttempts ? onFailure : { ...onFailure, attempts: 1, backoffMs }, {
       defaults,
       hasBatches: true,
     })!
@@ -71,7 +76,10 @@ export function parseRunOptions<R, B>(
   }
   if (onFailure !== undefined && typeof onFailure !== 'function') checkVerdict(onFailure)
   // Each delivery is one attempt, and the group limits those.
-  return { options, policy: limitIfWeighed(completePolicy({ attempts: 1 }, { defaults, hasBatches: false })!, {}) }
+  return {
+    options,
+    policy: limitIfWeighed(completePolicy({ attempts: 1, backoffMs }, { defaults, hasBatches: false })!, {}),
+  }
 }
 
 /** Without evidence, every retry would count as a dead letter, so only a limit that the user has set applies. */

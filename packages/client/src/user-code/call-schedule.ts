@@ -376,7 +376,7 @@ export class CallSchedule<Item> {
 
   /** After the success of a call, frees the slots of some that wait for an outage. */
   #overtake({ waitCount, startMs }: Call<Item>): void {
-    this.#overtaken!.onSucceeded(waitCount > 0)
+    this.#overtaken!.onSucceeded(waitCount > 0, startMs)
     for (const call of [...this.#waiting.keys()]) {
       if (!call.mayBeOvertaken || !this.#overtaken!.offer(call, call.obstacle!.sinceMs, startMs)) continue
       this.#waiting.delete(call)

@@ -1,6 +1,7 @@
-/** An outage is probed with one new item this often, once a call has waited that long. */
-const PROBE_EVERY_MS = 3_000
-const PROBED_MAX = 100
+/** After this long without a success, an outage is probed with some new items at once, and then with one more at a time. */
+const PROBE_AFTER_MS = 3_000
+const PROBED_AT_ONCE = 100
+const PROBE_EVERY_MS = 1_000
 const OVERTAKEN_MAX = 1_000
 /** A rate limit lets some calls succeed too. Each success frees only a few slots, so that it cannot start a flood. */
 const SLOTS_PER_SUCCESS = 2
@@ -17,7 +18,8 @@ export class OvertakenCalls<Call> {
   readonly #running = new Set<Call>()
   #freedCount = 0
   #probedCount = 0
-  #probeAtMs = 0
+  #probingSinceMs: number | undefined
+  #succeededMs = Number.NEGATIVE_INFINITY
   #retryAtMs = 0
   #isRecovering = false
 
@@ -36,10 +38,8 @@ export class OvertakenCalls<Call> {
   offer(call: Call, sinceMs: number, nowMs: number): boolean {
     if (this.#waiting.size + this.#running.size >= OVERTAKEN_MAX) return false
     if (this.#freedCount > 0) this.#freedCount -= 1
-    else if (this.#probedCount < PROBED_MAX && nowMs >= Math.max(this.#probeAtMs, sinceMs + PROBE_EVERY_MS)) {
-      this.#probedCount += 1
-      this.#probeAtMs = nowMs + PROBE_EVERY_MS
-    } else return false
+    else if (this.#mayProbe(sinceMs, nowMs)) this.#probedCount += 1
+    else return false
     if (this.#waiting.size === 0) this.#retryAtMs = nowMs + RETRY_EVERY_MS
     this.#waiting.add(call)
     return true
@@ -54,8 +54,10 @@ export class OvertakenCalls<Call> {
   }
 
   /** Call it only while calls wait. `hasWaited` is set if the successful call was one of those. */
-  onSucceeded(hasWaited: boolean): void {
+  onSucceeded(hasWaited: boolean, startMs: number): void {
     this.#probedCount = 0
+    this.#probingSinceMs = undefined
+    this.#succeededMs = startMs
     this.#isRecovering ||= hasWaited
     this.#freedCount = hasWaited ? 0 : Math.min(SLOTS_MAX, this.#freedCount + SLOTS_PER_SUCCESS)
   }
@@ -74,5 +76,12 @@ export class OvertakenCalls<Call> {
   remove(call: Call): boolean {
     this.#running.delete(call)
     return this.#waiting.delete(call)
+  }
+
+  #mayProbe(sinceMs: number, nowMs: number): boolean {
+    if (this.#waiting.size + this.#running.size === 0) [this.#probingSinceMs, this.#probedCount] = [undefined, 0]
+    if (nowMs >= Math.max(sinceMs, this.#succeededMs) + PROBE_AFTER_MS) this.#probingSinceMs ??= nowMs
+    if (this.#probingSinceMs === undefined) return false
+    return this.#probedCount < PROBED_AT_ONCE + (nowMs - this.#probingSinceMs) / PROBE_EVERY_MS
   }
 }

@@ -28,7 +28,7 @@ it.each([1, 5])("runs the other jobs while one customer's server is away, with a
     await configure(client)
     await write(client, range(300))
     const { world } = stage
-    const isOfCustomer = (id: number) => id < 5 || id % 3 === 0
+    const isOfCustomer = (id: number) => id < 60 || id % 3 === 0
     const done = new Map<number, number>()
     let [isAway, running, runningMax, failureCount] = [true, 0, 0, 0]
     const eachRecord = async (record: ShareRecord) => {
@@ -40,7 +40,7 @@ it.each([1, 5])("runs the other jobs while one customer's server is away, with a
     }
     const worker = join(stage)
     void worker.run({ concurrency, eachRecord, onFailure: 'retry' })
-    await world.sleep(90_000)
+    await world.sleep(40_000)
     expect(new Set(done.keys())).toEqual(new Set(range(300).filter((id) => !isOfCustomer(id))))
     expect(worker.health()).toMatchObject({ reason: 'outage' })
 
@@ -64,10 +64,12 @@ it('probes an outage of all jobs with a limited number of them', () =>
       throw refused
     }
     void join(stage).run({ concurrency: 5, eachRecord, onFailure: 'retry' })
+    await stage.until(() => called.size > 0)
+    await stage.world.sleep(2_500)
+    expect(called.size).toBe(5)
     await stage.world.sleep(60_000)
-    expect(called.size).toBeLessThanOrEqual(25)
-    await stage.world.sleep(480_000)
-    expect(called.size).toBe(105)
+    expect(called.size).toBeGreaterThan(150)
+    expect(called.size).toBeLessThanOrEqual(166)
   }))
 
 it.each([refused, new Error('HTTP 500')])('shares the jobs that it has kept during an outage of %s', (error) =>
@@ -139,6 +141,21 @@ it.each([
     expect(times.map((ms, index) => index === 0 || ms - times[index - 1]! >= 16_000)).toEqual([true, true, true])
   }),
 )
+
+it("calls a held job again only after the consumer's backoff while no other job succeeds", () =>
+  play(async (stage, client) => {
+    await configure(client)
+    await write(client, [0])
+    let callCount = 0
+    const eachRecord = () => {
+      callCount += 1
+      throw new Error('HTTP 400')
+    }
+    void join(stage, { retry: { backoffMs: 20_000 } }).run({ eachRecord, onFailure: 'retry' })
+    await stage.until(() => callCount > 0)
+    await stage.world.sleep(30_000)
+    expect(callCount).toBe(2)
+  }))
 
 it('does not let a job that crashes its worker use up the last attempts of its neighbours', () =>
   play(async (stage, client) => {
