@@ -1,3 +1,4 @@
+import { defineLogger } from '@ottla/platform'
 import { describe, expect, test } from 'vitest'
 import { SimulatedService } from '../testing/simulated-service.ts'
 
@@ -181,12 +182,19 @@ describe('old events', { tags: 'slow' }, () => {
 
   test('deduplication reports the records whose earlier copies it may have forgotten', () =>
     run(async (sql) => {
+      const warnings: string[] = []
+      const logger = defineLogger({
+        isEnabled: (level) => level === 'warn',
+        write: (_level, _fields, message) => void warnings.push(message),
+      })
+      await sql.start('one', { 'auto.offset.reset': 'earliest' }, { logger })
       await sql.execute(
         `${LATE} CREATE STREAM r AS SELECT * FROM s QUALIFY ROW_NUMBER() OVER (PARTITION BY k) = 1 WITHIN 10 MINUTES;`,
       )
       await sql.write('s', [at(5, 'a'), at(30, 'b')])
       await sql.write('s', [at(0, 'c'), at(0, 'c'), at(12, 'a'), at(20, 'd'), at(20, 'd')])
       expect((await sql.query('SELECT k FROM r;')).slice(0, -1)).toEqual(['a', 'b', 'd'])
+      expect(warnings.join()).toContain('a longer time in the option WITHIN')
       expect(await lateMinutes(sql)).toEqual(['0', '0'])
     }))
 

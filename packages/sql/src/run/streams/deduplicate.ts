@@ -47,7 +47,9 @@ export function buildDeduplicate(
             if (verdict === 'duplicate') return
             if (verdict === 'overtaken') return environment.onReorderedRow?.()
             const original = record.withKey(unpackKey(record.value[0]!)).withValue(record.value[1] as Row)
-            return verdict === 'first' ? context.forward(original) : context.dropLate(record.timestamp, original)
+            return verdict === 'first'
+              ? context.forward(original)
+              : context.dropLate(record.timestamp, original, 'WITHIN')
           }
         }),
       { name: `${name}-filter`, stores: withExpiry(store, step) },
