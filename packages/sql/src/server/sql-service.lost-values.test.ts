@@ -1,7 +1,8 @@
 // @module-tag slow
 import { JsonRecords } from '@ottla/serdes/schemas'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { SimulatedService } from '../testing/simulated-service.ts'
+import { CommandTopic } from './commands/command-topic.ts'
 
 const SAFE = { defaults: 'safe-v1' }
 const PLACEHOLDER = '__debezium_unavailable_value'
@@ -47,6 +48,20 @@ test('the placeholder of a large value stops only the queries that read its colu
     await createTables(sql, { ...AFFECTED, ...UNAFFECTED })
     await expectStopped(sql, Object.keys(AFFECTED), /LARGE_VALUE_LOST.*NOTE/)
   }, SAFE))
+
+test('a query does not commit past a gap that could not be stored', () =>
+  SimulatedService.run(async (sql) => {
+    await sql.execute(`CREATE TABLE orders (id STRING PRIMARY KEY, note STRING) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');
+      CREATE TABLE kept AS SELECT * FROM orders;`)
+    const append = vi.spyOn(CommandTopic.prototype, 'append').mockRejectedValue(new Error('the disk is full'))
+    await sql.write('s', [{ key: 'o-1', value: { note: PLACEHOLDER } }])
+    await sql.world.sleep(5000)
+    append.mockRestore()
+    await sql.start('one')
+    await sql.world.sleep(60_000)
+    const gaps = await sql.service.listGaps(sql.service.ownCaller)
+    expect(gaps.map(({ code }) => code)).toContain('LARGE_VALUE_LOST')
+  }))
 
 test('the placeholder stops a table of JSON, but not a stream, whose sink may know it', () =>
   SimulatedService.run(async (sql) => {

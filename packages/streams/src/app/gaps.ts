@@ -18,6 +18,10 @@ export class InstanceGaps {
     this.#listeners = listeners
   }
 
+  store(): Promise<void> | undefined {
+    return this.#listeners.storeGaps?.()
+  }
+
   /** Throws if the task must stop. A possible gap never stops it. */
   report(gap: Gap): void {
     if (this.ledger.report(gap, this.#listeners.onGap?.(gap) ?? this.#policy) === 'stop')

@@ -47,6 +47,11 @@ export interface StreamsListeners {
    */
   // biome-ignore lint/suspicious/noConfusingVoidType: most callbacks return nothing
   readonly onGap?: (gap: Gap) => GapPolicy | void
+  /**
+   * Awaited before each commit, which fails if it rejects. A caller that stores the gaps of `onGap` thereby loses none.
+   * @internal
+   */
+  readonly storeGaps?: () => Promise<void>
   /** Reports the restore progress of active tasks. */
   readonly onRestore?: (event: RestoreEvent) => void
   /** Reports the progress of standby and warm-up tasks. */
@@ -57,6 +62,7 @@ export const listenerNames: readonly (keyof StreamsListeners)[] = [
   'onStateChange',
   'onFailure',
   'onGap',
+  'storeGaps',
   'onRestore',
   'onStandbyUpdate',
 ]

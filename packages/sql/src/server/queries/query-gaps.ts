@@ -79,6 +79,8 @@ interface QueryGapsParts {
 export class QueryGaps {
   readonly #parts: QueryGapsParts
   #storing = Promise.resolve()
+  /** The gaps of each query that are not known to be stored, by their codes and subjects. */
+  readonly #unstored = new Map<string, Map<string, () => Promise<void>>>()
 
   constructor(parts: QueryGapsParts) {
     this.#parts = parts
@@ -107,10 +109,24 @@ export class QueryGaps {
     const event = { queryId, gap, policy: decision, timeMs: client.clock.now() }
     // The command topic is kept forever, so a gap that is still open is not stored again.
     const isNew = () => decision === 'stop' || !this.#isOpen(queryId, gap)
+    const [unstored, name] = [this.#unstored.get(queryId) ?? new Map(), `${gap.code} ${gap.subject}`]
+    const store = async () => {
+      if (isNew()) await this.#store(event)
+      if (unstored.get(name) === store) unstored.delete(name)
+      if (unstored.size === 0 && this.#unstored.get(queryId) === unstored) this.#unstored.delete(queryId)
+    }
+    this.#unstored.set(queryId, unstored.set(name, store))
     this.#storing = this.#storing
-      .then(() => (isNew() ? this.#store(event) : undefined))
+      .then(store)
       .catch((error: unknown) => logger.error({ queryId, gap, error }, 'could not store a gap of a query'))
     return decision
+  }
+
+  /** Resolves when a query's gaps are stored, and tries those again that have failed. The query commits only after that. */
+  async storeAll(queryId: string): Promise<void> {
+    if (!this.#unstored.has(queryId)) return
+    await this.#storing
+    for (const store of [...(this.#unstored.get(queryId)?.values() ?? [])]) await store()
   }
 
   /** Returns the gaps of sources that were created again. A query without state has no other trace of that. */

@@ -323,7 +323,8 @@ export class QueryRunner {
     }
     const pipeline = toPipeline(this.#context, this.chain)
     const options = toStreamsOptions(this.#context, { ...application, inputIds: this.#inputIds })
-    const app = new KafkaStreams(topology, { ...options, pipeline, onStateChange, onGap })
+    const storeGaps = () => gaps.storeAll(this.#query.id)
+    const app = new KafkaStreams(topology, { ...options, pipeline, onStateChange, onGap, storeGaps })
     this.current = { app, topology, table }
     this.update(this.#query)
     await app.start()

@@ -95,6 +95,9 @@ export class Committer {
     const byTask = tasks.map(({ input }) => input!.offsets())
     const offsets = byTask.flat()
     await Promise.all([output.settle(), this.#checkInputs(tasks)])
+    // A gap can be met while the results are written. After the commit, nobody would meet it again.
+    const storing = this.#instance.gaps.store()
+    if (storing !== undefined) await storing
     assert(output.isSettled, 'a commit would cover results that the brokers have not acknowledged')
     if (!(await this.#commitOffsets(offsets, output))) return false
     for (const [index, task] of tasks.entries()) task.markCommitted(byTask[index]!, (one) => output.writtenEndOf(one))
