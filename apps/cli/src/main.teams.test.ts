@@ -177,6 +177,23 @@ test('a team runs queries, an archive and a rebuild with the permissions of the 
   await eventually(async () => expect((await read('shop.sums')).at(-1)).toBe('{"CENTS":14}'))
 })
 
+test(
+  "a plan rejects a query whose topic is outside the team's prefix, although its source is still to come",
+  SLOW,
+  async () => {
+    const { site, node, ottla } = await startShared()
+    const file = join(site, 'kafka.yaml')
+    const sql = `ASSERT TOPIC 'shop.later' TIMEOUT 1 SECOND;
+    CREATE STREAM shop_later (n INT) WITH (KAFKA_TOPIC='shop.later', VALUE_FORMAT='JSON');
+    CREATE STREAM shop_copy AS SELECT * FROM shop_later;`
+    writeFileSync(file, JSON.stringify({ topics: { 'shop.first': {} }, sql: [sql] }))
+    const login = node.writeLogin('shop', { 'basic.auth.user.info': 'shop:shop-secret' })
+    const { err } = await runOttla('apply', file, '--yes', '--command-config', login)
+    expect(err).toMatch(/write the topic SHOP_COPY.*KAFKA_TOPIC.*nothing was changed/s)
+    expect(await ottla('topics', 'list')).not.toContain('shop.first')
+  },
+)
+
 test.skipIf(!findPostgres())('a team runs a sync with the permissions of the manual', SLOW, async () => {
   const { ottla } = await startShared()
   const server = await startPostgres()

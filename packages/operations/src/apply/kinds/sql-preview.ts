@@ -22,6 +22,8 @@ export interface Preview {
   readonly connector?: 'missing' | 'different' | 'equal'
   readonly warnings: readonly string[]
   readonly problem?: string
+  /** Whether the problem is a permission for its own topic. */
+  readonly isDenied?: boolean
 }
 
 export interface Statement extends DeclaredStatement, StatementIdentity {
@@ -39,6 +41,8 @@ export interface Statement extends DeclaredStatement, StatementIdentity {
   hasPlannedTopic?: boolean
   /** Whether it takes its columns from a subject to which the plan adds a version. */
   hasPlannedSchema?: boolean
+  /** Whether its user lacks a permission, and the files have no ACLs that could grant it. */
+  isDenied?: boolean
 }
 
 type Server = NonNullable<Services['sql']>
@@ -92,6 +96,7 @@ export async function previewDeclared(
     const sources = one.sources.flatMap((name) => all.get(name) ?? [])
     one.isUnforeseeable =
       one.preview?.subjects.some((name) => unforeseeable.has(name)) || sources.some((source) => source.isUnforeseeable)
+    one.isDenied = one.preview?.isDenied === true && declaration.acls.size === 0
     one.hasPlannedSchema = planned.schemas.some(({ subject }) => one.preview?.subjects.includes(subject))
     one.hasPlannedTopic =
       planned.topics.some(({ name }) => one.mentions.includes(name)) || sources.some((source) => source.hasPlannedTopic)

@@ -135,7 +135,12 @@ export const sql: Adapter<SqlState, Work> = {
   async check(_services, steps, context) {
     const outcomes = new Map<string, 'deferred' | 'failed'>()
     for (const step of steps) {
-      const { key, preview, prelude, sources, isUnforeseeable, hasPlannedTopic } = step.work.statement!
+      const { key, preview, prelude, sources, isUnforeseeable, hasPlannedTopic, isDenied } = step.work.statement!
+      if (isDenied) {
+        outcomes.set(key, 'failed')
+        context.problem(step.at, `sql ${step.label}: ${describeError(preview!.problem)}`)
+        continue
+      }
       if (preview?.topic && context.hasWriter(preview.topic)) warnOfUnfilledColumns(step.work.statement!, context)
       if (preview !== undefined && preview.problem === undefined && !isUnforeseeable) continue
       const upstream = sources.map((name) => outcomes.get(name))

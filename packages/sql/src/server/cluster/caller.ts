@@ -62,6 +62,15 @@ export class Permissions {
     )
   }
 
+  /** Throws unless the user may write the topic, or create it if it is missing. It creates nothing. */
+  async requireOutput(caller: SqlCaller, topic: string): Promise<void> {
+    await this.require(caller, 'write', topic, 'allowsOrIsMissing')
+    if (await this.allows(caller, 'write', topic)) return
+    const [outcome] = await caller.client.admin.topics.create([{ name: topic }], { validateOnly: true })
+    if (outcome?.error?.errorName === 'TOPIC_AUTHORIZATION_FAILED')
+      throw new ServiceError('deniedByKafka', `The brokers' ACLs do not allow this user to create the topic ${topic}.`)
+  }
+
   /** Throws if the topic holds the secrets of a service, whatever its name, unless the operator allows that. */
   async requireNoSecrets(caller: Pick<SqlCaller, 'client'>, topic: string): Promise<void> {
     if (!this.#allowsSecrets) rejectSecrets(topic, await findSecretTopic(caller.client, topic))

@@ -12,7 +12,7 @@ import { SqlError } from '../../errors.ts'
 import { FORMATS } from '../../formats/formats.ts'
 import { findLatest } from '../../formats/registry-schemas.ts'
 import type { PlanContext } from '../../plan/context.ts'
-import { Properties, SOURCE_PROPERTIES } from '../../plan/properties.ts'
+import { Properties, SINK_PROPERTIES, SOURCE_PROPERTIES } from '../../plan/properties.ts'
 import { readDeclaredFormat, readTopic } from '../../plan/source-definition.ts'
 import { tokenize } from '../../syntax/lexer.ts'
 import { showTodaysForm } from '../../syntax/older-forms.ts'
@@ -55,6 +55,8 @@ interface Preview {
   connector?: 'missing' | 'different' | 'equal'
   warnings: string[]
   problem?: string
+  /** Whether the problem is a permission for its own topic, which no planned input changes. */
+  isDenied?: boolean
 }
 
 type Rehearsed = Awaited<ReturnType<CommandExecutor['rehearse']>>
@@ -141,6 +143,7 @@ class Previewer {
           (one) => one !== name,
         )
         preview.topic = old?.topic
+        if (statement.kind === 'createAs' && old === undefined) await this.#checkOutput(statement, planContext, preview)
         if (statement.kind === 'createSource') Object.assign(preview, await this.#findInput(statement, planContext))
         if (old !== undefined && (statement.kind === 'createSource' || statement.kind === 'createAs')) {
           const [from, to] = [old.columns, await planColumns(statement, source.text, planContext, cluster)].map(
@@ -175,6 +178,25 @@ class Previewer {
       break
     }
     return preview
+  }
+
+  /** This comes before planning, which fails while a source still waits for its topic or schema. */
+  async #checkOutput(
+    { name, properties, position }: StatementOf<'createAs'>,
+    { settings }: PlanContext,
+    preview: Preview,
+  ): Promise<void> {
+    const given = new Properties(properties, SINK_PROPERTIES, position)
+    const topic = readTopic(given, (settings['ksql.output.topic.name.prefix'] ?? '') + name)
+    if (this.#planned.has(topic)) return
+    try {
+      await this.#parts.context.permissions.requireOutput(this.#caller, topic)
+    } catch (error) {
+      if (!(error instanceof ServiceError) || error.kind !== 'deniedByKafka') throw error
+      preview.isDenied = true
+      const hint = given.has('KAFKA_TOPIC') ? '' : " Name another one with WITH (KAFKA_TOPIC='...')."
+      throw new ServiceError(error.kind, error.message + hint, { cause: error })
+    }
   }
 
   /** Adds the effects of added partitions on the existing query of a statement. */
