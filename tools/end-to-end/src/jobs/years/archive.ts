@@ -113,14 +113,18 @@ function addField(field: object, value: string | number = 'phone'): ArchiveEvent
   }
 }
 
-/** Avro promotes an int to a double, so the registry accepts the new schema. */
+/** The registry would accept an int that becomes a double, but Iceberg cannot, so the plan has to reject it. A long is right. */
 const promoteField: ArchiveEvent = async (scene) => {
   const { site, job, observer } = scene
   await addField({ type: ['null', 'int'], default: null }, 7)(scene)
   await observer.expectResult()
   site.edit('event.avsc', '["null","int"]', '["null","double"]')
+  const { code, output } = await site.attempt(APPLY)
+  if (code === 0 || !/add another field.*nothing was changed/s.test(output))
+    throw new Violation(`apply did not reject the double: ${output}`)
+  site.edit('event.avsc', '["null","double"]', '["null","long"]')
   await site.run(APPLY)
-  await job.deployProducer(7.5)
+  await job.deployProducer(2 ** 40)
 }
 
 /** The record is still unreadable after its replay, so it must be set aside a second time. */
