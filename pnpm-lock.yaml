@@ -2180,6 +2180,9 @@ importers:
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
+      '@ottla/connect':
+        specifier: workspace:*
+        version: link:../connect
       '@ottla/connect-data':
         specifier: workspace:*
         version: link:../connect-data

@@ -41,6 +41,11 @@ type SourcePartition = Partial<Record<'table' | 'list' | 'progress', string>>
 
 const READS_AT_ONCE = 16
 
+/** Returns false for the source of a sync that only live views read. */
+export function needsSink(source: Readonly<Record<string, string | undefined>>): boolean {
+  return source['copy.sink.connectors'] !== ''
+}
+
 /** Returns the offset up to which a sync's sink has applied each topic. */
 export async function readApplied(connect: ConnectApi, sync: string): Promise<Map<string, number>> {
   const { offsets } = await connect.offsets<{ kafka_topic: string }, { kafka_offset: number }>(`sync-${sync}-sink`)
@@ -53,8 +58,14 @@ export async function describeSyncTables(connect: ConnectApi, client: Client, sy
   const { offsets } = await connect.offsets<SourcePartition, TableOffset & { reasons?: string }>(source)
   const copied = offsets.flatMap(({ partition: { table }, offset }) => (table && offset ? { ...offset, table } : []))
   const ends = await readEnds(client, copied)
-  const applied = await readApplied(connect, sync)
-  const [stops, ...lists] = await Promise.all([connect.stoppedTables(sink), connect.gaps(source), connect.gaps(sink)])
+  // Without a sink, a table is as complete as its topic.
+  const hasSink = needsSink(await connect.config(source))
+  const applied = hasSink ? await readApplied(connect, sync) : ends
+  const [stops, ...lists] = await Promise.all([
+    hasSink ? connect.stoppedTables(sink) : [],
+    connect.gaps(source),
+    hasSink ? connect.gaps(sink) : [],
+  ])
   const gaps = lists.flat()
   const logMs = offsets.find(({ partition }) => partition.progress === 'log')?.offset?.complete_ms
 

@@ -9,7 +9,7 @@ import { KafkaError } from '@ottla/protocol'
 import { findOffsets, listAtCoordinators, namePartitions, type OnGap, orGap } from './gaps.ts'
 import { listLinks, type OpenGap } from './open-gaps.ts'
 import { partitionName } from './partition-order.ts'
-import { describeSyncTables } from './sync-tables.ts'
+import { describeSyncTables, needsSink } from './sync-tables.ts'
 
 export interface WorkProblem {
   /** `paused` is a stop that a user has asked for. `unknown` is a check that could not be made. */
@@ -44,13 +44,17 @@ export function unknownProblem(name: string, error: unknown): WorkProblem {
 
 export function gapProblem({ service, owner, id, code, message, firstMs }: OpenGap): WorkProblem {
   const sync = service === 'connect' ? parseSyncName(owner) : undefined
+  // Acknowledging would leave the view or its copy without some rows.
+  const isOfView = /^(view-\w+-sink|VIEW_\w+_\d+)$/.test(owner) && !['TABLE_BLOCKED', 'TYPE_REPLACED'].includes(code)
   return {
     problem: 'gap',
     kind: sync ? 'sync' : GAP_OWNERS[service],
     name: sync?.name ?? owner,
     detail: `${code}: ${message}`,
     sinceMs: firstMs || null,
-    remedy: `To accept the gap, run: ottla gaps acknowledge ${id} --service ${service} --of ${toArgument(owner, 'NAME')}`,
+    remedy: isOfView
+      ? 'Fix the cause, and run ottla apply again, which computes the view again'
+      : `To accept the gap, run: ottla gaps acknowledge ${id} --service ${service} --of ${toArgument(owner, 'NAME')}`,
   }
 }
 
@@ -76,8 +80,9 @@ export function syncHealth(
   name: string,
   source: ConnectorStatus | undefined,
   sink: ConnectorStatus | undefined,
+  hasSink = true,
 ): WorkStatus {
-  const statuses = Object.entries({ source, sink }).flatMap(([role, status]): WorkStatus[] => {
+  const statuses = Object.entries({ source, ...(hasSink && { sink }) }).flatMap(([role, status]): WorkStatus[] => {
     if (status === undefined) {
       const remedy = `Unless the sync is just being created, run ottla sync delete ${name}, and create it again`
       return [{ state: 'stopped', reason: `it has no ${role} connector`, remedy }]
@@ -119,12 +124,19 @@ export async function findConnectorProblems(connect: ConnectApi, client: Client)
       ...tasks.filter(({ problem }) => problem !== 'paused'),
     ]
   })
+  const sinkless = new Set<string>()
+  for (const [name, { source, sink }] of syncs)
+    if (source !== undefined && sink === undefined && !needsSink(await connect.config(`sync-${name}-source`)))
+      sinkless.add(name)
   const ofSyncs = [...syncs].flatMap(([name, { source, sink }]) =>
-    toProblems('sync', name, syncHealth(name, source, sink)),
+    toProblems('sync', name, syncHealth(name, source, sink, !sinkless.has(name))),
   )
   const ofTables = await Promise.all(
     [...syncs]
-      .filter(([, { source, sink }]) => source?.connector.health !== undefined && sink !== undefined)
+      .filter(
+        ([name, { source, sink }]) =>
+          source?.connector.health !== undefined && (sink !== undefined || sinkless.has(name)),
+      )
       .map(([name]) =>
         findTableProblems(connect, client, name).catch((error: unknown) => [
           { ...unknownProblem(name, error), kind: 'sync' as const },

@@ -44,8 +44,10 @@ async function runServer(text: string): Promise<{ commands: object[]; topics: st
     const settings = SqlSettings.parse([['state.dir', '/state']])
     const service = await SqlService.start({ client, settings, logger, disk, registry: createMemoryRegistry() })
     await service.runStatements({ text }, service.ownCaller)
-    while ((await service.reportQueries(service.ownCaller)).some(({ tasks }) => tasks.length === 0))
+    while ((await service.reportQueries(service.ownCaller)).some(({ health }) => health?.state !== 'working'))
       await world.sleep(1_000)
+    // A rebuild deletes its staging topic last.
+    await world.sleep(1_000)
     const commands = []
     const range = { partition: 0, from: 'earliest', until: 'end', isolation: 'read-committed' } as const
     for await (const { offset, value } of client.read({ topic: commandTopicOf(settings), ...range }))

@@ -15,7 +15,7 @@ interface Servers {
 
 /** Reads the files of the option `apply`. Their module is imported lazily, because most tests have none. */
 export async function readResources(paths: string | readonly string[], variables: Settings | undefined) {
-  const { loadApply, loadClient } = await import('./service-libraries.ts')
+  const { loadApply, loadClient, loadDeclaredSyncs } = await import('./service-libraries.ts')
   const [{ applyChanges, preparePlan, readDeclaration, servicesNeededBy }, { Client }] = await Promise.all([
     loadApply(),
     loadClient(),
@@ -29,7 +29,12 @@ export async function readResources(paths: string | readonly string[], variables
       const client = new Client({ ...HELPER_SETTINGS, bootstrapServers, platform })
       const [registry, connect] = [registryUrl, connectUrl].map((url) => (url === undefined ? url : restService(url)))
       try {
-        const services = { client, registry, connect, sql }
+        const kafka = { 'bootstrap.servers': bootstrapServers.join() }
+        const databases =
+          declaration.syncs.size > 0
+            ? (await loadDeclaredSyncs()).createDatabases({ variables: process.env, kafka })
+            : undefined
+        const services = { client, registry, connect, sql, databases }
         const plan = await preparePlan(services, declaration, { dev: true })
         await applyChanges(services, plan)
         return plan.warnings

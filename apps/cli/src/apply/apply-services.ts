@@ -48,11 +48,25 @@ export async function withServices<T>(
   const others = {
     connect: (await isUsed('connect', connectAccess)) ? connectServiceOf(connectAccess) : undefined,
     sql: (await isUsed('sql', sqlAccess)) ? sqlServiceOf(sqlAccess) : undefined,
+    databases: needs.needed.includes('databases') ? await loadDatabases(flags) : undefined,
   }
   if (!(await isUsed('registry', { url: LOCAL_REGISTRY, isDefault: !hasRegistry })))
     return withClient(flags, (client) => work({ ...others, client }))
   const { withRegistry } = await import('../schema/registry-access.ts')
   return withRegistry(flags, (registry) => withClient(flags, (client) => work({ ...others, client, registry })))
+}
+
+/** The drivers are large, and most files need none. */
+async function loadDatabases(flags: ServiceFlags): Promise<Services['databases']> {
+  const [{ createDatabases }, { describeCatalog, readKafkaSettings }] = await Promise.all([
+    import('@ottla/connect-databases/internal/declared-syncs'),
+    import('../sync/create-sync.ts'),
+  ])
+  return createDatabases({
+    variables: process.env,
+    kafka: readKafkaSettings(flags),
+    describeCatalog: (namespace) => describeCatalog(namespace, flags),
+  })
 }
 
 function connectServiceOf(access: ConnectAccess): Services['connect'] {

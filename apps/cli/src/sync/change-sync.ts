@@ -3,8 +3,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { succeeded } from '@ottla/client'
 import { planUpdate } from '@ottla/connect-databases/internal/plan-update'
-import { addressOfSource, kindOf, namesOf, withConnection } from '@ottla/connect-databases/sync'
+import { addressOfSource, kindOf, withConnection } from '@ottla/connect-databases/sync'
+import { requestReads } from '@ottla/operations/internal/sync-reads'
 import { messageOf } from '@ottla/platform'
+import { NodeClock } from '@ottla/platform/node'
 import { withClient } from '../connection/cluster-access.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { printData, printOutcome } from '../output/format.ts'
@@ -59,20 +61,10 @@ export async function updateSync(name: string, options: UpdateOptions): Promise<
 
 export async function repairTable(name: string, given: string, options: SyncOptions): Promise<void> {
   const connectors = new SyncConnectors(options)
-  const { source, sink, topicPrefix } = namesOf(name)
-  await connectors.findWhole(name)
-  const offsets = await connectors.readTables(name)
-  const table = findTable(given, [...offsets.keys()])
-  const { topic } = offsets.get(table)!
-  const gaps = (await connectors.listGaps(name)).filter(({ subject }) => [table, topic, `${topic}-0`].includes(subject))
-  await connectors.stop(source)
-  try {
-    await connectors.api.alterOffsets(source, [{ partition: { server: topicPrefix, table }, offset: null }])
-    for (const { connector, id } of gaps) await connectors.api.acknowledgeGap(connector, id)
-  } finally {
-    await connectors.api.setState(source, 'resume')
-  }
-  await connectors.api.restart(sink, { onlyFailed: true })
+  const { sink } = await connectors.findRunnable(name)
+  const table = findTable(given, [...(await connectors.readTables(name)).keys()])
+  await requestReads(connectors.api, new NodeClock(), name, [table])
+  if (sink !== undefined) await connectors.api.restart(sink.info.name, { onlyFailed: true })
   printOutcome(
     `${table} is copied again; ottla sync status ${name} shows its progress`,
     { name, table },

@@ -10,7 +10,7 @@ import {
   type SyncPlan,
 } from '@ottla/connect-databases/sync'
 import { isSecretSetting, messageOf } from '@ottla/platform'
-import { withClient } from '../connection/cluster-access.ts'
+import { type ClusterAccess, withClient } from '../connection/cluster-access.ts'
 import { requestService } from '../connection/connect-api.ts'
 import { InputError, UsageError } from '../errors/user-errors.ts'
 import { printData, printOutcome } from '../output/format.ts'
@@ -142,7 +142,10 @@ export function readAddress(flag: string, text: string): DatabaseAddress {
   }
 }
 
-async function describeCatalog(namespace: string, { tablesUrl, url: _, ...options }: CreateOptions) {
+export async function describeCatalog(
+  namespace: string,
+  { tablesUrl, url: _, ...options }: Omit<SyncOptions, 'output'> & Pick<CreateOptions, 'tablesUrl'>,
+) {
   const access = findServiceAccess('tables', { ...options, ...(tablesUrl && { url: tablesUrl }) })
   const get = async (path: `/${string}`) => JSON.parse(await requestService(TABLE_SERVER, access, `GET ${path}`))
   const names = ((await get('/tables')) as { name: string }[]).map((table) => table.name)
@@ -153,7 +156,7 @@ async function describeCatalog(namespace: string, { tablesUrl, url: _, ...option
 }
 
 /** MySQL's connector keeps its schema history with a client of its own. */
-function readKafkaSettings(options: SyncOptions): Properties {
+export function readKafkaSettings(options: ClusterAccess): Properties {
   const { bootstrapServers, ...others } = clientOptionsOf(options)
   const login = Object.entries(others).filter(([name]) => /^(security|sasl|ssl)\./.test(name))
   return {

@@ -1,13 +1,14 @@
 /** Finds and controls the two connectors of a sync. */
 
-import { setTimeout as delay } from 'node:timers/promises'
 import type { Client } from '@ottla/client'
 import type { Properties } from '@ottla/connect'
 import { namesOf } from '@ottla/connect-databases/sync'
-import type { TableOffset } from '@ottla/operations/internal/sync-tables'
+import { readTableOffsets, stopConnector } from '@ottla/operations/internal/sync-reads'
+import { needsSink, type TableOffset } from '@ottla/operations/internal/sync-tables'
 import { parseSyncName } from '@ottla/operations/internal/work-problems'
 import type { GapListing } from '@ottla/platform/gaps'
 import type { ConnectApi, ConnectorStatus } from '@ottla/platform/internal/connect-api'
+import { NodeClock } from '@ottla/platform/node'
 import type { ClusterAccess } from '../connection/cluster-access.ts'
 import { type ConnectAccess, connectApi } from '../connection/connect-api.ts'
 import { InputError } from '../errors/user-errors.ts'
@@ -32,7 +33,6 @@ const WORKER = {
   advice: 'use --url for another worker, or start the broker with --with connect, or with --with tables for Iceberg',
 }
 export const POLL_MS = 250
-const STOP_WITHIN_MS = 60_000
 
 export class SyncConnectors {
   readonly api: ConnectApi
@@ -59,16 +59,23 @@ export class SyncConnectors {
   }
 
   async findWhole(name: string): Promise<Required<Sync>> {
-    const { source, sink } = await this.find(name)
-    if (source !== undefined && sink !== undefined) return { name, source, sink }
+    const { source, sink } = await this.findRunnable(name)
+    if (sink !== undefined) return { name, source, sink }
+    throw new InputError(`the sync ${name} has no target, because only live views read it; change it with ottla apply`)
+  }
+
+  /** Also returns a sync that was declared without a target. */
+  async findRunnable(name: string): Promise<Sync & { readonly source: Connector }> {
+    const sync = await this.find(name)
+    const { source } = sync
+    if (source !== undefined && isComplete(sync)) return { ...sync, source }
     throw new InputError(
       `the sync ${name} has lost its ${source ? 'sink' : 'source'} connector; delete it, and create it again`,
     )
   }
 
-  async readTables(name: string): Promise<Map<string, TableOffset>> {
-    const { offsets } = await this.api.offsets<{ table?: string }, TableOffset>(namesOf(name).source)
-    return new Map(offsets.flatMap(({ partition: { table }, offset }) => (table && offset ? [[table, offset]] : [])))
+  readTables(name: string): Promise<Map<string, TableOffset>> {
+    return readTableOffsets(this.api, name)
   }
 
   async listGaps(name: string): Promise<(GapListing & { readonly connector: string })[]> {
@@ -78,18 +85,13 @@ export class SyncConnectors {
   }
 
   /** Resolves when the connector's tasks have ended. */
-  async stop(connector: string): Promise<void> {
-    await this.api.setState(connector, 'stop')
-    await waitUntil(STOP_WITHIN_MS, `${connector} has not stopped`, async () => {
-      const status = await this.api.status(connector)
-      return status.connector.state === 'STOPPED' && status.tasks.length === 0
-    })
+  stop(connector: string): Promise<void> {
+    return stopConnector(this.api, new NodeClock(), connector)
   }
 }
 
-async function waitUntil(timeoutMs: number, failure: string, holds: () => Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + timeoutMs; !(await holds()); await delay(POLL_MS))
-    if (performance.now() > endMs) throw new InputError(`${failure} within ${timeoutMs / 1000} seconds`)
+export function isComplete({ source, sink }: Sync): boolean {
+  return source !== undefined && (sink !== undefined || !needsSink(source.info.config))
 }
 
 /** Returns the topics of a sync's tables, and that of its schema history. */

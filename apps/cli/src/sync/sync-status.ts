@@ -6,7 +6,7 @@ import { formatSince } from '../cluster/service-health.ts'
 import { withClient } from '../connection/cluster-access.ts'
 import { printData, printRows } from '../output/format.ts'
 import { printable } from '../output/printable.ts'
-import { findFailure, type Sync, SyncConnectors, type SyncOptions } from './sync-connectors.ts'
+import { findFailure, isComplete, type Sync, SyncConnectors, type SyncOptions } from './sync-connectors.ts'
 
 export async function listSyncs(options: SyncOptions): Promise<void> {
   const syncs = await new SyncConnectors(options).list()
@@ -19,24 +19,25 @@ function showState({ state, health }: ReturnType<typeof summarize>): string {
   return state === 'running' && health.state === 'waiting' ? 'waiting' : state
 }
 
-function summarize({ name, source, sink }: Sync) {
+function summarize(sync: Sync) {
+  const { name, source, sink } = sync
   const target = sink?.info.config
   const failures = [source, sink].flatMap((connector) => (connector && findFailure(connector)) ?? [])
   return {
     name,
-    state: source === undefined || sink === undefined ? 'incomplete' : failures.length > 0 ? 'stopped' : 'running',
+    state: !isComplete(sync) ? 'incomplete' : failures.length > 0 ? 'stopped' : 'running',
     from: source && describeAddress(addressOfSource(source.info.config)),
     to:
       target &&
       ('connection.url' in target ? describeAddress(addressOfSink(target)) : `tables in ${target['tables.namespace']}`),
     failures,
-    health: syncHealth(name, source?.status, sink?.status),
+    health: syncHealth(name, source?.status, sink?.status, sink !== undefined || !isComplete(sync)),
   }
 }
 
 export async function showStatus(name: string, options: SyncOptions): Promise<void> {
   const connectors = new SyncConnectors(options)
-  const sync = await connectors.findWhole(name)
+  const sync = await connectors.findRunnable(name)
   const described = await withClient(options, (client) => describeSyncTables(connectors.api, client, name))
   const { tables, gaps } = described
   const summary = { ...summarize(sync), sourceLagMs: sync.source.status?.connector.lag_ms ?? null }
@@ -44,7 +45,7 @@ export async function showStatus(name: string, options: SyncOptions): Promise<vo
     process.exitCode = exitCode.failed
   if (options.output !== 'table') return printData({ ...summary, ...described }, options.output)
   const write = (line: string) => process.stdout.write(`${printable(line)}\n`)
-  write(`${name}: ${showState(summary)}, from ${summary.from} to ${summary.to}`)
+  write(`${name}: ${showState(summary)}, from ${summary.from} to ${summary.to ?? 'its live views'}`)
   for (const failure of summary.failures) write(failure)
   const { health } = summary
   if (health.state === 'stopped') write(health.remedy)

@@ -13,10 +13,10 @@ const CLI = fileURLToPath(new URL('../../bin/ottla.js', import.meta.url))
 
 export type SyncSite = Awaited<ReturnType<typeof startSyncSite>>
 
-/** Starts PostgreSQL, MariaDB, and a broker with a Connect worker and a table server. */
-export async function startSyncSite() {
+/** Starts PostgreSQL, MariaDB, and a broker with a Connect worker and a table server, and with `hasSql` a SQL server. */
+export async function startSyncSite({ hasSql = false } = {}) {
   const folder = mkdtempSync(join(tmpdir(), 'ottla-sync-'))
-  const [broker = '', controller, connect, tables] = await findAddresses(4)
+  const [broker = '', controller, connect, tables, sql] = await findAddresses(5)
   const settings = {
     'log.dirs': join(folder, 'data'),
     listeners: `PLAINTEXT://${broker},CONTROLLER://${controller}`,
@@ -27,6 +27,7 @@ export async function startSyncSite() {
   }
   const child = spawn(process.execPath, [
     ...[CLI, 'broker', 'start', '--with', `connect=${connect}`, '--with', `tables=${tables}`],
+    ...(hasSql ? ['--with', `sql=${sql}`] : []),
     ...Object.entries(settings).flatMap((entry) => ['--override', entry.join('=')]),
   ])
   const ended = once(child, 'close')
@@ -41,6 +42,8 @@ export async function startSyncSite() {
     mariadb,
     broker,
     connectUrl: `http://${connect}`,
+    sqlUrl: `http://${sql}`,
+    tablesUrl: `http://${tables}`,
     log: () => log,
     urlOf: (server: DatabaseServer, database: string, login = `${server.user}:${server.password}`) =>
       `${server === postgres ? 'postgresql' : 'mariadb'}://${login}@127.0.0.1:${server.port}/${database}`,

@@ -123,6 +123,18 @@ export function jdbcSinkSettings(name: string, { jdbcUrl, user, password }: Data
   }
 }
 
+/** A live view's topic has the form of one table of a sync. */
+export function viewSinkSettings(view: string, to: DatabaseAddress): Properties {
+  const { 'topics.regex': _, ...settings } = jdbcSinkSettings(view, to)
+  return {
+    ...settings,
+    topics: `view.${view}`,
+    'collection.name.format': view,
+    defaults: 'safe-v2',
+    'task.on.gap': 'continue',
+  }
+}
+
 /** `catalog` has the settings that the table server gives each of its connectors. */
 export function icebergSinkSettings(name: string, source: DatabaseAddress, catalog: Properties): Properties {
   const { topicPrefix, namespace } = namesOf(name)

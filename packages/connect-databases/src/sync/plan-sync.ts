@@ -30,8 +30,12 @@ import { findRejection, type Obstacle, type ServerKind, type SourceTable } from 
 export interface SyncRequest {
   readonly name: string
   readonly from: DatabaseAddress
-  /** A database, or the settings of a catalog of Iceberg tables with the names that its namespace has. */
-  readonly to: DatabaseAddress | { readonly catalog: Properties; readonly tables: readonly string[] }
+  /** A database, or the settings of a catalog of Iceberg tables with the names that its namespace has. Without one, only live views read the sync. */
+  readonly to: DatabaseAddress | { readonly catalog: Properties; readonly tables: readonly string[] } | undefined
+  /** Whether the sync exists already. */
+  readonly exists?: boolean
+  /** Plans only the settings, and leaves out the trials, which lock tables for a moment. */
+  readonly skipsTrials?: boolean
   /** Whether the target may have tables already. */
   readonly replaces: boolean
   /** Names such as `orders,sales.*`. */
@@ -67,36 +71,44 @@ export async function planSync({
   kafka,
   defaults,
   overrides,
+  exists = false,
+  skipsTrials = false,
   ...lists
 }: SyncRequest): Promise<SyncPlan> {
   const kind = kindOf(from)
   if (kind === undefined) throw new ConfigError('the source must be PostgreSQL, MySQL or MariaDB')
   const unused = {
     source: listUnused('source', from.parameters, kind.parameters),
-    target: 'catalog' in to ? [] : listUnused('target', to.parameters, usedParameters[to.dialect.name].split(' ')),
+    target:
+      to === undefined || 'catalog' in to
+        ? []
+        : listUnused('target', to.parameters, usedParameters[to.dialect.name].split(' ')),
   }
   const { slot, topicPrefix } = namesOf(name)
-  const isIceberg = 'catalog' in to
-  const isPostgresPair = !isIceberg && [from, to].every(({ dialect }) => dialect.name === 'PostgreSQL')
+  const isIceberg = to !== undefined && 'catalog' in to
+  const database = isIceberg ? undefined : to
+  const isPostgresPair = [from, database].every((address) => address?.dialect.name === 'PostgreSQL')
   return withConnection(from, async (connection) => {
-    const wanted = { address: from, slot, topicPrefix, kafka, hasIncludeList: Boolean(lists.include) }
+    const wanted = { address: from, slot, topicPrefix, kafka, hasIncludeList: Boolean(lists.include), exists }
     const own = await kind.settingsFor(connection, wanted)
     const all = await kind.listTables(connection)
     const source = {
       ...own,
       ...sourceSettings(name, isIceberg),
+      ...(to === undefined && { 'copy.sink.connectors': '' }),
       ...(isPostgresPair && { 'copy.declared.types': 'true' }),
       ...(defaults && { defaults }),
       ...listSettings(lists, selectTables(all, own), from),
       ...overrides.source,
     }
     const tables = selectTables(all, source)
-    const target = isIceberg
-      ? { obstacles: [], tables: to.tables }
-      : await inspectTarget(to, await kind.identify(connection))
-    const occupied = replaces || target.tables.length === 0 ? [] : [describeOccupied(target.tables)]
+    const target =
+      database === undefined || skipsTrials
+        ? { obstacles: [], tables: isIceberg ? to.tables : [] }
+        : await inspectTarget(database, await kind.identify(connection))
+    const occupied = replaces || exists || target.tables.length === 0 ? [] : [describeOccupied(target.tables)]
     const sink = {
-      ...(isIceberg ? icebergSinkSettings(name, from, to.catalog) : jdbcSinkSettings(name, to)),
+      ...(isIceberg ? icebergSinkSettings(name, from, to.catalog) : database && jdbcSinkSettings(name, database)),
       ...(defaults && { defaults }),
       ...overrides.sink,
     }
@@ -116,9 +128,17 @@ export async function planSync({
       tables,
       unused,
       ...(isPostgresPair &&
-        target.obstacles.length === 0 && { missingExtensions: await findMissingExtensions(connection, tables, to) }),
+        !skipsTrials &&
+        target.obstacles.length === 0 && {
+          missingExtensions: await findMissingExtensions(connection, tables, database!),
+        }),
       obstacles: {
-        source: [...(await kind.checkSource(connection, tables, wanted)), ...findCollisions(tables, from, isIceberg)],
+        source: skipsTrials
+          ? []
+          : [
+              ...(await kind.checkSource(connection, tables, wanted)),
+              ...(to ? findCollisions(tables, from, isIceberg) : []),
+            ],
         target: [...target.obstacles, ...occupied],
       },
       ...chooseForm(undefined),
@@ -127,7 +147,7 @@ export async function planSync({
   })
 }
 
-async function inspectTarget(
+export async function inspectTarget(
   to: DatabaseAddress,
   sourceId: string,
 ): Promise<{ obstacles: Obstacle[]; tables: string[] }> {

@@ -57,7 +57,7 @@ export const postgresKind: ServerKind = {
     )
   },
 
-  async checkSource(connection, tables, { address, slot }) {
+  async checkSource(connection, tables, { address, slot, exists }) {
     const [[name = '', walLevel, isStandby, isSuperuser, isRds, ...counts] = []] = await queryTexts(connection, SERVER)
     const obstacles: Obstacle[] = []
     const add = (problem: string, ...statements: string[]) => obstacles.push({ problem, statements })
@@ -72,9 +72,9 @@ export const postgresKind: ServerKind = {
     if (walLevel !== 'logical') add(`wal_level is ${walLevel}`, ...set('wal_level', 'logical'))
     for (const [index, setting] of ['max_replication_slots', 'max_wal_senders'].entries()) {
       const [limit = 0, used = 0] = counts.slice(2 * index).map(Number)
-      if (used >= limit) add(`${setting} (${limit}) leaves no room`, ...set(setting, limit + 4))
+      if (!exists && used >= limit) add(`${setting} (${limit}) leaves no room`, ...set(setting, limit + 4))
     }
-    if ((await findSlot(connection, slot)).length > 0)
+    if (!exists && (await findSlot(connection, slot)).length > 0)
       add(
         `the replication slot ${slot} exists; choose another name, or drop it if nothing uses it`,
         `${dropSlot(slot)};`,

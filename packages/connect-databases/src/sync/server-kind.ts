@@ -43,6 +43,8 @@ export interface NewSource {
   readonly kafka: Properties
   /** Whether the user has named the tables to copy. */
   readonly hasIncludeList?: boolean
+  /** Whether the sync exists, and so has its slot and its connection already. */
+  readonly exists?: boolean
 }
 
 /** Returns the settings of a source connector that say where its database is. */

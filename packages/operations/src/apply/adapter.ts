@@ -1,4 +1,5 @@
 import type { Client, KafkaError } from '@ottla/client'
+import type { Databases } from './databases.ts'
 import type { Declaration, Place } from './declaration.ts'
 import type { KafkaFile } from './file/format.ts'
 
@@ -12,6 +13,7 @@ export interface Services {
   readonly client: Client
   readonly registry?: RestService | undefined
   readonly connect?: RestService | undefined
+  readonly databases?: Databases | undefined
   /** Its errors have the failed statement in `statementText`. */
   readonly sql?: { execute(statements: string): Promise<readonly unknown[]> } | undefined
 }
@@ -27,7 +29,8 @@ export interface PlanOptions {
   readonly dev?: boolean | undefined
 }
 
-export type ResourceKind = 'topic' | 'schema' | 'user' | 'acl' | 'quota' | 'queue' | 'sql' | 'connector'
+export type ResourceKind =
+  'topic' | 'schema' | 'user' | 'acl' | 'quota' | 'queue' | 'sql' | 'connector' | 'sync' | 'view'
 
 export interface Difference {
   readonly field: string
@@ -101,8 +104,20 @@ export type Depth = 'declared' | 'names' | 'all'
 /** Everything that is specific to one kind of resource. `plan`, `undeclared`, `uses` and `describe` are pure. */
 export interface Adapter<State = unknown, Work = unknown> {
   readonly kind: ResourceKind
-  readonly section: 'topics' | 'schemas' | 'users' | 'acls' | 'quotas' | 'queues' | 'sql' | 'connectors'
+  readonly section:
+    | 'topics'
+    | 'schemas'
+    | 'users'
+    | 'acls'
+    | 'quotas'
+    | 'queues'
+    | 'sql'
+    | 'connectors'
+    | 'syncs'
+    | 'views'
   readonly service: keyof Services
+  /** The other services that its declared resources need. */
+  readonly alsoNeeds?: readonly (keyof Services)[]
   /** `earlier` has the states of the kinds that were read before. */
   read(services: Services, declaration: Declaration, depth: Depth, earlier?: Snapshot): Promise<State>
   plan(declaration: Declaration, state: State, options: PlanOptions, findings: Findings): Step<Work>[]

@@ -57,6 +57,28 @@ export interface DeclaredConnector {
   readonly config: Readonly<Record<string, string>>
 }
 
+export interface DeclaredSync {
+  readonly at: Place
+  readonly from: string
+  readonly to: string | undefined
+  readonly include: string | undefined
+  readonly exclude: string | undefined
+  readonly replaces: boolean
+  readonly defaults: string | undefined
+  readonly overrides: Readonly<Record<'source' | 'sink', Readonly<Record<string, string>>>>
+}
+
+export interface DeclaredView {
+  readonly at: Place
+  /** Undefined if the files have only one sync. */
+  readonly sync: string | undefined
+  readonly query: string
+  /** The query with variables in place of the values from the environment. */
+  readonly shown: string
+  readonly key: readonly string[] | undefined
+  readonly to: string | undefined
+}
+
 export type Dialect = 'ksqldb' | 'flink'
 
 export interface DeclaredStatement {
@@ -85,6 +107,8 @@ export class Declaration {
   readonly queues = new Map<string, DeclaredQueue>()
   readonly connectors = new Map<string, DeclaredConnector>()
   readonly sql = new Map<string, DeclaredStatement>()
+  readonly syncs = new Map<string, DeclaredSync>()
+  readonly views = new Map<string, DeclaredView>()
   /** The names of resources that the files mention but leave alone. They are never deleted. */
   readonly unmanaged = new Set<string>()
   /** The parts of the files that have no effect. */

@@ -86,7 +86,7 @@ export function summarizePlan({ declaration, steps, deferred, undeclared, warnin
     // Whoever confirms a deletion must see what it deletes.
     name: step.action === 'delete' && kind !== 'sql' ? step.name : declaration.redact(step.label ?? step.name),
     differences: step.differences.map(({ field, from, to }) => {
-      if (kind === 'sql' || kind === 'connector') return { field, from: redact(from), to: redact(to) }
+      if (['sql', 'connector', 'sync', 'view'].includes(kind)) return { field, from: redact(from), to: redact(to) }
       const template = declaration.templates.get(`${field}=${to}`)
       // The earlier value probably came from the environment too.
       return { field, from: (template && from ? HIDDEN_SECRET : from) ?? null, to: template ?? to ?? null }

@@ -16,22 +16,41 @@ import { queues } from './kinds/queues.ts'
 import { quotas } from './kinds/quotas.ts'
 import { schemas } from './kinds/schemas.ts'
 import { sql } from './kinds/sql.ts'
+import { syncs } from './kinds/syncs.ts'
 import { topics } from './kinds/topics.ts'
 import { users } from './kinds/users.ts'
+import { views } from './kinds/views.ts'
 
-/** In the order of their changes, unless the graph needs another. ACLs follow topics, because a topic's first ACL can lock out the caller. */
-export const adapters: readonly Adapter[] = [topics, schemas, users, acls, quotas, queues, sql, connectors]
+/**
+ * In the order of their changes, unless the graph needs another. ACLs follow topics, because a topic's first ACL can lock
+ * out the caller. Syncs are read after views, which tell them their tables.
+ */
+export const adapters: readonly Adapter[] = [
+  topics,
+  schemas,
+  users,
+  acls,
+  quotas,
+  queues,
+  sql,
+  connectors,
+  views,
+  syncs,
+]
 
 const SERVICE_NAMES = {
   client: 'a broker',
   registry: 'a schema registry',
   connect: 'a Connect worker',
   sql: 'a SQL server',
+  databases: 'the drivers of databases',
 }
 
 /** Lists the servers that the declared resources need. */
 export function servicesNeededBy(declaration: Declaration): (keyof Services)[] {
-  return adapters.filter(({ section }) => declaration[section].size > 0).map(({ service }) => service)
+  return adapters
+    .filter(({ section }) => declaration[section].size > 0)
+    .flatMap(({ service, alsoNeeds = [] }) => [service, ...alsoNeeds])
 }
 
 /** Reads the cluster. The caller needs no permissions on kinds that the files do not have. */
@@ -45,10 +64,10 @@ export async function readSnapshot(
   for (const adapter of adapters) {
     const { kind, section, service } = adapter
     const [first] = declaration[section].values()
-    if (services[service] === undefined) {
-      if (first !== undefined)
-        throw new InputError(`${first.at()}: this needs ${SERVICE_NAMES[service]}, but none was given`)
-    } else if (first !== undefined || depth !== 'declared') {
+    const missing = [service, ...(adapter.alsoNeeds ?? [])].find((one) => services[one] === undefined)
+    if (first !== undefined && missing !== undefined)
+      throw new InputError(`${first.at()}: this needs ${SERVICE_NAMES[missing]}, but none was given`)
+    if (services[service] !== undefined && (first !== undefined || depth !== 'declared')) {
       try {
         snapshot.set(kind, await adapter.read(services, declaration, depth, snapshot))
       } catch (error) {

@@ -76,8 +76,11 @@ export const TIME_HEADER_SETTING = 'ksql.streams.event.time.header'
 export const TIME_ZONE_SETTING = 'ksql.table.local-time-zone'
 export const FAIL_ON_ROW_SETTING = 'ksql.fail.on.processing.error'
 /** Likewise for a table with a connector other than Kafka's or a Debezium format, and for a query with a regular join or this setting. */
-export const NEWEST_VERSION = 10
+export const CONNECTORS_VERSION = 10
 export const STATE_TTL_SETTING = 'ksql.table.exec.state.ttl'
+/** Likewise for a live view. */
+export const VIEW_VERSION = 11
+export const NEWEST_VERSION = VIEW_VERSION
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
@@ -91,7 +94,8 @@ export interface Command {
     | typeof FLINK_VERSION
     | typeof SLICES_VERSION
     | typeof REBUILD_VERSION
-    | typeof NEWEST_VERSION
+    | typeof CONNECTORS_VERSION
+    | typeof VIEW_VERSION
   readonly statement: string
   readonly change: CatalogChange
 }
@@ -99,10 +103,11 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   const query = 'query' in change ? change.query : undefined
-  if (change.kind === 'putSource' && change.source.connector) return NEWEST_VERSION
-  if (change.kind === 'putSource' && change.source.valueFormat.changes !== undefined) return NEWEST_VERSION
-  if (query && listSteps(query.plan.step).some(needsNewestVersion)) return NEWEST_VERSION
-  if (query && STATE_TTL_SETTING in query.settings) return NEWEST_VERSION
+  if (query?.plan.target.view) return VIEW_VERSION
+  if (change.kind === 'putSource' && change.source.connector) return CONNECTORS_VERSION
+  if (change.kind === 'putSource' && change.source.valueFormat.changes !== undefined) return CONNECTORS_VERSION
+  if (query && listSteps(query.plan.step).some(needsConnectorsVersion)) return CONNECTORS_VERSION
+  if (query && STATE_TTL_SETTING in query.settings) return CONNECTORS_VERSION
   if (change.kind === 'putSource' && hasNewDeclaration(change.source)) return REBUILD_VERSION
   if (query?.rebuild) return REBUILD_VERSION
   if (
@@ -143,7 +148,7 @@ function needsGatherVersion(step: Step): boolean {
   return step.kind === 'gather' || (step.kind === 'aggregate' && step.aggregates.some(({ isFiltered }) => isFiltered))
 }
 
-function needsNewestVersion(step: Step): boolean {
+function needsConnectorsVersion(step: Step): boolean {
   return (
     ['regularJoin', 'toChangelog'].includes(step.kind) ||
     step.ttlMs !== undefined ||

@@ -201,6 +201,8 @@ type Operation =
       readonly by: readonly number[]
       readonly flag: number
     }
+  // `copy` keeps the table of a source that is `synced`. Its key only tells its rows apart.
+  | { readonly kind: 'copy'; readonly input: Step; readonly name: string }
   // `toChangelog` emits the old and then the new row of each update of a table, and appends whether it is the old one.
   | { readonly kind: 'toChangelog'; readonly input: Step }
   // The key of a `union` of tables has the index of a row's input, and its key there.
@@ -296,7 +298,7 @@ export function isTableStep(step: Step): boolean {
   if (step.kind === 'join') return isTableStep(step.left)
   if (step.kind === 'union') return step.isTable === true
   if (step.kind === 'regularJoin') return step.type !== 'INNER' || inputsOf(step).some(isTableStep)
-  return ['toTable', 'aggregate', 'rank', 'materialize', 'retract'].includes(step.kind)
+  return ['toTable', 'aggregate', 'rank', 'materialize', 'retract', 'copy'].includes(step.kind)
 }
 
 export function listStreamTableJoins(last: Step): StepOf<'join'>[] {

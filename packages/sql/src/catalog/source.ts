@@ -3,6 +3,7 @@ import type { Format, RecordPart } from '../formats/record-part.ts'
 import type { WindowType } from '../syntax/query.ts'
 import type { SourceType } from '../syntax/statement.ts'
 import { type Field, formatField } from '../types/sql-type.ts'
+import type { LiveView, SyncedTable } from './live-view.ts'
 import type { TableConnector } from './table-connector.ts'
 
 /** A column of a stream or table, and the part of the record that it is stored in. */
@@ -71,6 +72,10 @@ export interface Source {
   readonly timestamp?: TimestampColumn | undefined
   readonly declaration?: Declaration | undefined
   readonly connector?: TableConnector | undefined
+  /** Set for a live view. Its topic has change events, whatever its formats say. */
+  readonly view?: LiveView | undefined
+  /** Set for a table of a sync, which exists only inside the plan of a live view. */
+  readonly synced?: SyncedTable | undefined
   /** True if it was created with CREATE SOURCE STREAM or CREATE SOURCE TABLE. */
   readonly isReadOnly: boolean
   /** True if it was created with CREATE ... AS SELECT. */

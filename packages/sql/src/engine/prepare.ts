@@ -41,6 +41,7 @@ import { needsTableHistory, warnOfBacklog } from './backlogs.ts'
 import type { Cluster } from './cluster.ts'
 import type { Effect } from './effects.ts'
 import { planForPlacement } from './key-placement.ts'
+import { prepareLiveView, rejectChangeOfView } from './live-view.ts'
 import { planRebuild, rejectDuringRebuild } from './rebuild.ts'
 import { checkSourceTopics, planTopic, requireTopic } from './topics.ts'
 
@@ -60,6 +61,7 @@ const COMMAND_KINDS = [
   'flinkInsert',
   'createView',
   'dropView',
+  'applyView',
 ] as const
 
 /** A statement that changes the catalog. */
@@ -90,6 +92,7 @@ export async function prepareCommand(
 ): Promise<PreparedCommand> {
   const text = statement.kind === 'flinkTable' ? maskTableSecrets(written) : written
   try {
+    rejectChangeOfView(statement, context)
     const { change, message, effects = [], sink } = await prepare(statement, text, context, cluster)
     return {
       command: change && { version: chooseVersion(change, context.settings), statement: text, change },
@@ -98,7 +101,7 @@ export async function prepareCommand(
       ...(sink && { sink }),
     }
   } catch (error) {
-    throw error instanceof SqlError ? error.at(statement.position) : error
+    throw error instanceof SqlError ? error.at(statement.kind === 'applyView' ? undefined : statement.position) : error
   }
 }
 
@@ -147,11 +150,13 @@ async function prepare(
       return checkNameIsFree(statement, context.catalog) ?? (await prepareFlinkTable(statement, text, context, cluster))
     case 'createView':
       return planCreateView(statement, text, context)
+    case 'applyView':
+      return prepareLiveView(statement, context, cluster)
     case 'dropView':
       return planDropView(statement, context)
     case 'dropSource': {
-      const deletesTopic =
-        statement.deletesTopic || context.catalog.sources.get(statement.name)?.connector !== undefined
+      const { connector, view } = context.catalog.sources.get(statement.name) ?? {}
+      const deletesTopic = statement.deletesTopic || (connector ?? view) !== undefined
       const outcome = planDropSource({ ...statement, deletesTopic }, context)
       const source = deletesTopic ? context.catalog.sources.get(statement.name) : undefined
       const deletesSubjects =

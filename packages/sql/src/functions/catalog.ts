@@ -4,6 +4,7 @@ import { OLDER_CALLS } from '../syntax/older-forms.ts'
 import { BUILT_IN_FUNCTIONS } from './builtin/index.ts'
 import type { FunctionCategory, FunctionDefinition, FunctionKind, Overload } from './definition.ts'
 import { FLINK_FUNCTIONS, FLINK_PREFIX } from './flink/index.ts'
+import { POSTGRES_FUNCTIONS } from './postgres/index.ts'
 import { formatSignature, formatTypePattern, signatureOf } from './signature.ts'
 import { adaptUserFunctions } from './user/adapt.ts'
 import type { UserFunction } from './user/define.ts'
@@ -67,9 +68,9 @@ export const STANDARD_NAMES: ReadonlyMap<string, string> = new Map([
   ['VAR_SAMP', 'STDDEV_SAMP'],
 ])
 
-/** Only the planner of Flink's dialect writes these names, so they are not listed. */
+/** Only the planners of Flink's dialect and of live views write these names, so they are not listed. */
 const FLINK_ENTRIES = new Map<string, Entry>(
-  FLINK_FUNCTIONS.map((definition) => [definition.name, { definition, category: 'OTHER' }]),
+  [...FLINK_FUNCTIONS, ...POSTGRES_FUNCTIONS].map((definition) => [definition.name, { definition, category: 'OTHER' }]),
 )
 
 const USER_CATEGORIES = { scalar: 'OTHER', aggregate: 'AGGREGATE', table: 'TABLE' } as const

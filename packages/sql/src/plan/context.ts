@@ -37,6 +37,8 @@ export interface PlanContext {
   readonly storedSources?: ReadonlyMap<string, Source> | undefined
   /** Returns why a query can no longer read all that an older one has read. It is set on servers that can rebuild tables. */
   readonly findLostHistory?: ((next: PersistentQuery, oldId: string) => Promise<string | undefined>) | undefined
+  /** True if the expressions are the engine's already, so that Flink's planner only resolves their columns. */
+  readonly isLowered?: boolean | undefined
   /** Set if the query may exist already. It receives the errors that earlier releases lacked, and planning continues. */
   readonly tolerate?: ((error: SqlError) => void) | undefined
 }

@@ -67,6 +67,8 @@ function describeStep(step: Step): string {
       return `CHANGES by a key of ${count(step.keys, 'column')}`
     case 'retract':
       return `TABLE without a key (store ${step.name})`
+    case 'copy':
+      return `TABLE of a sync (store ${step.name})`
     case 'toChangelog':
       return 'OLD AND NEW ROWS'
     case 'union':

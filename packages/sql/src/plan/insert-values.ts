@@ -1,3 +1,4 @@
+import { requireNoView } from '../catalog/live-view.ts'
 import type { Source } from '../catalog/source.ts'
 import { isSystemColumn } from '../catalog/source-row.ts'
 import { type Position, SqlError, suggestName } from '../errors.ts'
@@ -22,6 +23,7 @@ export function requireInsertTarget(
   position?: Position,
 ): Source {
   const target = catalog.requireSource(name, position)
+  requireNoView(target, 'Change the tables of its source database.')
   if (target.valueFormat.changes !== undefined) {
     const hint = "Write updated rows to a table with a PRIMARY KEY and the connector 'upsert-kafka'."
     throw new SqlError('read-only', `${formatName(name)} has a Debezium format, which can only be read.`, {

@@ -1,4 +1,5 @@
 import type { PersistentQuery } from '../catalog/command.ts'
+import { requireNoView } from '../catalog/live-view.ts'
 import type { SortKey, StartPosition, Step } from '../catalog/query-plan.ts'
 import type { Source } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
@@ -135,6 +136,9 @@ export function findOwner(
 ): PersistentQuery | undefined {
   if (source.type === 'STREAM') return undefined
   const owner = catalog.creatorOf(source.name)
+  if (source.view?.key.length === 0)
+    requireNoView(source, 'It has no key, so it cannot be looked up. Declare one in its file.')
+  if (owner === undefined) requireNoView(source, 'It cannot be looked up until ottla apply has computed it.')
   if (owner !== undefined || (source.declaration !== undefined && source.keyFormat.name !== 'NONE')) return owner
   const name = formatName(source.name)
   throw new SqlError(

@@ -1,3 +1,4 @@
+import { ONLY_LOOKUPS, requireNoView } from '../catalog/live-view.ts'
 import type { Step } from '../catalog/query-plan.ts'
 import { formatColumns } from '../catalog/source.ts'
 import { SqlError } from '../errors.ts'
@@ -142,6 +143,7 @@ function planInput(relation: Select['from'], named: NamedQueries, planning: Plan
       },
     )
   }
+  requireNoView(source, ONLY_LOOKUPS)
   planning.sources.set(source.name, source)
   return topicInput(
     source,

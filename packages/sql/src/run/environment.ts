@@ -15,6 +15,8 @@ export interface RunEnvironment extends ExpressionEnvironment {
   readonly onReorderedRow?: (() => void) | undefined
   /** Called once for each way in which a format changes the values of a field. It may throw to stop the query. */
   readonly onGap?: ((gap: Gap) => void) | undefined
+  /** Called with the reason when a live view stops following a table, and without one when it follows it. */
+  readonly onTableProblem?: ((topic: string, problem: string | undefined) => void) | undefined
   /** Returns whether a query writes or has written the topic. */
   readonly isWrittenTopic?: ((topic: string) => boolean) | undefined
   /** If it is set, an aggregate whose changelog record would be larger becomes null instead of failing the query. */

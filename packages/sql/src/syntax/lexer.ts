@@ -74,7 +74,12 @@ export function isQuote(character: string | undefined): boolean {
  * Splits a statement into tokens, of which the last has the kind `end`. A variable can only become one token or a part
  * of one, so that its value cannot change the structure of the statement.
  */
-export function tokenize(text: string, start: Position, variables?: ReadonlyMap<string, string>): Token[] {
+export function tokenize(
+  text: string,
+  start: Position,
+  variables?: ReadonlyMap<string, string>,
+  symbols = SYMBOL,
+): Token[] {
   const tracker = new PositionTracker(text, start)
   const tokens: Token[] = []
   let length = text.length
@@ -97,7 +102,7 @@ export function tokenize(text: string, start: Position, variables?: ReadonlyMap<
   checkLength(start)
   for (let offset = skipSpace(text, 0); offset < text.length; ) {
     const position = tracker.positionAt(offset)
-    const [kind, end] = scanToken(text, offset, position)
+    const [kind, end] = scanToken(text, offset, position, symbols)
     const written = text.slice(offset, end)
     const range = { position, startOffset: offset, endOffset: end }
     if (kind === 'variable') {
@@ -166,7 +171,12 @@ function scanVariable(
   return body === text ? [token] : [{ kind: 'symbol', value: '-', text: '-', ...range }, token]
 }
 
-function scanToken(text: string, offset: number, position: Position): [TokenKind | 'variable', number] {
+function scanToken(
+  text: string,
+  offset: number,
+  position: Position,
+  symbols = SYMBOL,
+): [TokenKind | 'variable', number] {
   const first = text[offset]!
   if (isQuote(first)) {
     const end = findQuoteEnd(text, offset)
@@ -190,7 +200,7 @@ function scanToken(text: string, offset: number, position: Position): [TokenKind
     return [/e/i.test(number) ? 'double' : number.includes('.') ? 'decimal' : 'integer', numberEnd]
   }
   if (wordEnd > offset) return ['word', wordEnd]
-  const symbolEnd = matchEnd(SYMBOL, text, offset)
+  const symbolEnd = matchEnd(symbols, text, offset)
   if (symbolEnd > offset) return ['symbol', symbolEnd]
   if (matchEnd(LINE_CONTINUATION, text, offset) > offset) {
     throw new SqlError('syntax', 'A line needs no backslash to continue, because a statement ends only at ";".', {

@@ -76,6 +76,12 @@ class StatementParser {
     if (tokens.acceptOne('SHOW', 'LIST')) return this.#show()
     if (tokens.accept('DESCRIBE')) return this.#describe()
     if (tokens.accept('EXPLAIN')) return this.#explain()
+    for (const [verb, kind] of [
+      ['APPLY', 'applyView'],
+      ['PREVIEW', 'previewView'],
+    ] as const)
+      if (tokens.accept(verb, 'VIEW'))
+        return { kind, name: tokens.name('a view'), request: tokens.string('the view in JSON') }
     if (tokens.accept('PREVIEW')) return { kind: 'preview', request: tokens.string('a script in JSON') }
     if (tokens.accept('PRINT')) return this.#print()
     if (tokens.accept('ASSERT')) return this.#assert()

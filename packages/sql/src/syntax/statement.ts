@@ -93,6 +93,9 @@ export type Statement = { readonly position: Position } & (
       readonly limit: number | undefined
     }
   | { readonly kind: 'preview'; readonly request: string }
+  // `name` is that of the table in SQL, and `request` a `ViewRequest` in JSON.
+  | { readonly kind: 'applyView'; readonly name: string; readonly request: string }
+  | { readonly kind: 'previewView'; readonly name: string; readonly request: string }
   | { readonly kind: 'explainQuery'; readonly queryId: string }
   | { readonly kind: 'explainStatement'; readonly statement: Statement; readonly text: string }
   | { readonly kind: 'describeSource'; readonly name: string; readonly isExtended: boolean }

@@ -3,12 +3,13 @@ import { describe, expect, it } from 'vitest'
 import {
   type CatalogChange,
   COMMAND_VERSION,
+  CONNECTORS_VERSION,
   FLINK_VERSION,
   GATHER_VERSION,
   HISTORY_VERSION,
-  NEWEST_VERSION,
   REBUILD_VERSION,
   SLICES_VERSION,
+  VIEW_VERSION,
 } from '../catalog/command.ts'
 import type { Step } from '../catalog/query-plan.ts'
 import type { BoundExpression } from '../expressions/bound.ts'
@@ -33,7 +34,8 @@ const VERSIONS = [
   FLINK_VERSION,
   SLICES_VERSION,
   REBUILD_VERSION,
-  NEWEST_VERSION,
+  CONNECTORS_VERSION,
+  VIEW_VERSION,
 ]
 
 describe.each(VERSIONS)('the data of version %i', (version) => {
@@ -86,7 +88,7 @@ it('has stored commands with every kind of change, step and expression, and with
     putSource: 1, putQuery: 1, dropSource: 1, putType: 1, dropType: 1, controlQueries: 1, putView: 1, dropView: 1,
     source: 1, read: 1, filter: 1, project: 1, flatten: 1, rekey: 1, repartition: 1, toStream: 1, toTable: 1,
     aggregate: 1, join: 1, union: 1, deduplicate: 1, rank: 1, materialize: 1, gather: 1,
-    stamp: 1, sort: 1, close: 1, over: 1, firstSeen: 1, regularJoin: 1, upsert: 1, retract: 1, toChangelog: 1,
+    stamp: 1, sort: 1, close: 1, over: 1, firstSeen: 1, regularJoin: 1, upsert: 1, retract: 1, toChangelog: 1, copy: 1,
     slot: 1, literal: 1, unit: 1, variable: 1, lambda: 1, field: 1, subscript: 1, negate: 1, not: 1, isNull: 1, cast: 1,
     convert: 1, arithmetic: 1, comparison: 1, logical: 1, between: 1, in: 1, like: 1, case: 1, array: 1, map: 1,
     struct: 1, call: 1,

@@ -20,6 +20,7 @@ interface InputRecord {
   readonly key: string | null
   readonly value: string | null
   readonly timestamp: number
+  readonly headers?: Readonly<Record<string, string>>
 }
 
 /** A record that a query wrote. Binary data is `0x` and hex digits, and a topic lacks the query's application id. */
@@ -83,8 +84,14 @@ export class StoredQuery {
   /** Processes the input of a phase, and returns the records written to all topics. */
   async process(phase: Phase): Promise<StoredRecord[]> {
     const start = this.#driver.written.length
-    for (const { topic, key, value, timestamp } of this.#input.filter((record) => record.phase === phase))
-      await this.#driver.pipe({ topic, key: toBytes(key), value: toBytes(value), timestamp, headers: [] })
+    for (const { topic, key, value, timestamp, headers = {} } of this.#input.filter((record) => record.phase === phase))
+      await this.#driver.pipe({
+        topic,
+        key: toBytes(key),
+        value: toBytes(value),
+        timestamp,
+        headers: Object.entries(headers).map(([name, text]) => ({ key: name, value: toBytes(text) })),
+      })
     return this.#driver.written
       .slice(start)
       .map(({ topic, key, value, timestamp = 0 }) => [

@@ -8,7 +8,7 @@ const OUTAGE_MS = 40_000
 export const LONG_OUTAGE_MS = 360_000
 export const MONTH_MS = 30 * 86_400_000
 /** A client may learn of new partitions only after `metadata.max.age.ms`, which is five minutes. */
-export const NEW_PARTITIONS_WITHIN_MS = 420_000
+const NEW_PARTITIONS_WITHIN_MS = 420_000
 
 export const runQuietly: JobEvent = ({ observer }) => observer.watch(3000)
 

@@ -34,6 +34,7 @@ const WITHOUT_POSITION = [
   'apps/cli/src/tiered/',
   'packages/console/',
   'packages/http-logins/',
+  'packages/operations/src/apply/kinds/view-reads.ts',
   'packages/operations/src/restore/',
   'packages/operations/src/sync-tables.ts',
   'packages/tables/src/server/',

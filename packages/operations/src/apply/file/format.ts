@@ -106,6 +106,23 @@ const connector = z.strictObject({
   config: z.record(text, scalar),
 })
 
+const sync = z.strictObject({
+  from: text.describe('The URL of a PostgreSQL, MySQL or MariaDB database.'),
+  to: text.optional().describe('The URL of its copy, or tables for Iceberg. Without it, only views read the sync.'),
+  include: names.optional().describe('Tables, such as orders or sales.*. Without it and to, those of its views.'),
+  exclude: names.optional(),
+  replace: z.boolean().optional().describe('Whether the target may have tables already.'),
+  source: z.record(text, scalar).nullish().describe('Further settings of the source connector.'),
+  sink: z.record(text, scalar).nullish().describe('Further settings of the sink connector.'),
+})
+
+const view = z.strictObject({
+  query: text.describe('A SELECT as PostgreSQL reads it, or the path of a .sql file.'),
+  sync: text.optional().describe('The sync whose tables it reads. Required if the files have several.'),
+  key: names.optional().describe('The columns by which it is looked up. Defaults to those of GROUP BY.'),
+  to: text.optional().describe("The URL of a database, which gets a table with the view's name."),
+})
+
 export const fileFormat = z
   .strictObject({
     $schema: z.string().optional(),
@@ -125,6 +142,8 @@ export const fileFormat = z
     quotas: z.array(quota).nullish(),
     queues: z.record(text, queue.nullish()).nullish().describe('By the id of the share group.'),
     connectors: z.record(text, connector).nullish(),
+    syncs: z.record(text, sync).nullish(),
+    views: z.record(text, view).nullish(),
     sql: z.array(text).nullish().describe('Statements, or the paths of .sql files.'),
   })
   .meta({ title: 'The resources for ottla plan and ottla apply' })

@@ -14,6 +14,7 @@ import {
   declareTopic,
 } from './declare.ts'
 import { declareQueue, declareQueueTopics } from './declare-queue.ts'
+import { checkSyncs, declareSync, declareView } from './declare-sync.ts'
 import { fileFormat, type KafkaFile } from './format.ts'
 import { attempt, SourceDocument } from './source-document.ts'
 import { STRIMZI_KINDS, StrimziResource } from './strimzi.ts'
@@ -23,6 +24,7 @@ type Files = Pick<Disk, 'readFile' | 'list'>
 type Version = NonNullable<NonNullable<KafkaFile['schemas']>[string]['earlier']>[number]
 
 const EXTENSION = /\.(ya?ml|json)$/i
+const SCRIPT_PATH = /^[^\n;]*\.k?sql$/i
 const SCHEMA_TYPES: Readonly<Record<string, string>> = { '.avsc': 'AVRO', '.proto': 'PROTOBUF' }
 
 /**
@@ -49,6 +51,7 @@ export async function readDeclaration(
     else readKubernetes(source, declaration, variables)
   }
   declareQueueTopics(declaration)
+  checkSyncs(declaration)
   for (const name of Object.keys(given).filter((one) => !variables.used.has(one))) {
     const near = nearest(name, [...variables.used])
     declaration.warnings.push(`the files do not use the variable ${name}${near ? `; did you mean ${near}?` : ''}`)
@@ -108,8 +111,11 @@ class FileReader {
   async read(): Promise<void> {
     const [source, declaration, variables] = [this.#source, this.#declaration, this.#variables]
     // A user's password is resolved later, because only a new user needs it. SQL has its own rules for quotes.
+    const queries = new Set(source.listFields('views', 'query'))
     const data = source.resolve((text, key) =>
-      key === 'password' || key === 'sql[]' ? text : variables.expand(text, key),
+      key === 'password' || key === 'sql[]' || (key === 'query' && queries.has(text))
+        ? text
+        : variables.expand(text, key),
     )
     const file = source.check(fileFormat, data)
     for (const prefix of file.prefixes ?? []) declaration.prefixes.push(prefix)
@@ -145,6 +151,21 @@ class FileReader {
       if (file.defaults !== undefined) config.defaults ??= file.defaults
       declareConnector(declaration, at, name, connector)
     }
+    for (const [name, sync] of Object.entries(file.syncs ?? {}))
+      declareSync(declaration, source.at(['syncs', name]), name, sync, file.defaults)
+    for (const [name, view] of Object.entries(file.views ?? {})) {
+      const at = source.at(['views', name])
+      const query = SCRIPT_PATH.test(view.query)
+        ? await readText(this.#disk, this.#beside(attempt(at, () => variables.expand(view.query))), at)
+        : view.query
+      declareView(
+        declaration,
+        at,
+        name,
+        view,
+        variables.expandSql(query, () => at),
+      )
+    }
     for (const [index, entry] of (file.sql ?? []).entries())
       await this.#readScript(source.at(['sql', index]), entry, file.defaults)
   }
@@ -162,7 +183,7 @@ class FileReader {
 
   async #readScript(at: Place, entry: string, defaults: string | undefined): Promise<void> {
     const inline = this.#variables.expandSql(entry, () => at)
-    if (!/^[^\n;]*\.k?sql$/i.test(inline.value)) return declareScript(this.#declaration, () => at, inline, defaults)
+    if (!SCRIPT_PATH.test(inline.value)) return declareScript(this.#declaration, () => at, inline, defaults)
     const path = this.#beside(attempt(at, () => this.#variables.expand(entry)))
     const atLine = (line: number) => () => `${path}:${line}`
     declareScript(

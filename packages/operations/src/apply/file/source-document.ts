@@ -45,6 +45,12 @@ export class SourceDocument {
     return isScalar(node) ? node.value : node
   }
 
+  /** Returns one field of each resource of a section, before its variables are replaced. */
+  listFields(section: string, field: string): unknown[] {
+    const node = this.peek([section])
+    return isMap(node) ? node.items.map(({ value }) => (isMap(value) ? value.get(field) : undefined)) : []
+  }
+
   /** Returns the defaults of variables as they are written. */
   variables(): [string, string][] {
     const node = this.peek(['variables'])

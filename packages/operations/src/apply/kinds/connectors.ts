@@ -3,17 +3,20 @@ import { ConnectApi } from '@ottla/platform/internal/connect-api'
 import { defaultsNames } from '@ottla/platform/internal/defaults'
 import { isTablePart } from '@ottla/platform/internal/sql-tables'
 import { HIDDEN_SECRET } from '../../security/connect-secrets.ts'
+import { parseSyncName } from '../../work-problems.ts'
 import {
   type Adapter,
   type Difference,
   deletionOf,
+  type Findings,
   inTurn,
   type Risk,
   type Services,
   type Step,
   warnOfLeftovers,
 } from '../adapter.ts'
-import type { Declaration, DeclaredConnector } from '../declaration.ts'
+import { isViewSink } from '../databases.ts'
+import type { Declaration, DeclaredConnector, Place } from '../declaration.ts'
 import { escapeVariables } from '../file/variables.ts'
 import { checkRename, findUnreadTables } from './connector-history.ts'
 import { askWrittenTopics, usesOfConnector } from './connector-topics.ts'
@@ -130,8 +133,12 @@ export const connectors: Adapter<ConnectorsState, Work> = {
   },
 
   undeclared(declaration, { existing }) {
+    const isOwned = (name: string) =>
+      isTablePart(name) ||
+      declaration.syncs.has(parseSyncName(name)?.name ?? '') ||
+      isViewSink(name, existing.get(name)!.config)
     return [...existing.keys()]
-      .filter((name) => !declaration.connectors.has(name) && !isTablePart(name))
+      .filter((name) => !declaration.connectors.has(name) && !isOwned(name))
       .map((name) => ({ step: deletionOf(name, {}), names: [name] }))
   },
 
@@ -146,21 +153,8 @@ export const connectors: Adapter<ConnectorsState, Work> = {
   },
 
   async check(services, steps, context) {
-    for (const { name, at, work } of steps) {
-      if (work.config === undefined) continue
-      try {
-        const { configs, warnings = [] } = await apiOf(services).validate<Validation>(
-          work.config['connector.class']!,
-          work.config,
-        )
-        for (const { value } of configs)
-          for (const error of value?.errors ?? []) context.problem(at, `connector ${name}: ${value!.name}: ${error}`)
-        for (const { setting, message } of warnings)
-          context.warn(at, `connector ${name}: ${setting ? `${setting}: ` : ''}${message}`)
-      } catch (error) {
-        context.problem(at, `connector ${name}: ${messageOf(error)}`)
-      }
-    }
+    for (const { name, at, work } of steps)
+      if (work.config !== undefined) await validateConnector(services, { name, at, config: work.config }, context)
   },
 
   apply(services, steps, report) {
@@ -191,6 +185,22 @@ export const connectors: Adapter<ConnectorsState, Work> = {
       })
     return { connectors: Object.fromEntries(entries) }
   },
+}
+
+export async function validateConnector(
+  services: Services,
+  { name, at, config }: { readonly name: string; readonly at: Place | undefined; readonly config: Config },
+  findings: Findings,
+): Promise<void> {
+  try {
+    const { configs, warnings = [] } = await apiOf(services).validate<Validation>(config['connector.class']!, config)
+    for (const { value } of configs)
+      for (const error of value?.errors ?? []) findings.problem(at, `connector ${name}: ${value!.name}: ${error}`)
+    for (const { setting, message } of warnings)
+      findings.warn(at, `connector ${name}: ${setting ? `${setting}: ` : ''}${message}`)
+  } catch (error) {
+    findings.problem(at, `connector ${name}: ${messageOf(error)}`)
+  }
 }
 
 function showDifference(

@@ -39,6 +39,7 @@ interface Described {
     statement: string
     dialect?: Dialect
     hasExactTypes?: boolean
+    view?: object
   }[]
 }
 
@@ -53,7 +54,7 @@ export async function readCatalog(
   )) as [Described, Described, { queryDescriptions: Query[] }, { types: object }]
   const queries = queryDescriptions.filter(({ queryType }) => queryType === 'PERSISTENT')
   const sources = [...streams.sourceDescriptions, ...tables.sourceDescriptions]
-    .filter(({ name }) => name !== 'KSQL_PROCESSING_LOG')
+    .filter(({ name, view }) => name !== 'KSQL_PROCESSING_LOG' && view === undefined)
     .map(({ name, type, topic, hasExactTypes, statement, dialect = 'ksqldb' }): Existing => {
       const query = queries.find(({ statementText }) => statementText === statement)
       // After ALTER ... SWAP WITH, the statement still has the earlier name.

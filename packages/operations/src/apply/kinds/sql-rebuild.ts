@@ -9,11 +9,16 @@ const POLL_MS = 500
 const PROBLEM_MS = 10_000
 
 /** Rebuilds a table and waits for that, because later statements may need its new columns. */
-export async function rebuildTable({ sql, client: { clock } }: Services, statement: Statement): Promise<void> {
+export async function rebuildTable(services: Services, statement: Statement): Promise<void> {
   const { name, prelude, replacement, preview } = statement
   // Only a loss that the plan has shown is accepted.
   const verb = preview?.rebuild?.loss === undefined ? 'REBUILD' : 'REBUILD PARTIAL'
-  await sql!.execute([...prelude, replacement.replace('CREATE OR REPLACE', verb)].join('\n'))
+  await services.sql!.execute([...prelude, replacement.replace('CREATE OR REPLACE', verb)].join('\n'))
+  await untilRebuilt(services, name)
+}
+
+/** Waits until the latest query of a table has taken it over. */
+export async function untilRebuilt({ sql, client: { clock } }: Services, name: string): Promise<void> {
   let id: string | undefined
   for (let workedMs = clock.now(); ; await sleepOn(clock, POLL_MS)) {
     const [{ queryDescriptions }] = (await sql!.execute('SHOW QUERIES EXTENDED;')) as [{ queryDescriptions: Query[] }]

@@ -43,6 +43,8 @@ export class Lowering {
 
   readonly lower = (node: Expression): Expression => {
     try {
+      if (this.#planning.context.isLowered)
+        return node.kind === 'column' ? this.#resolve(node) : mapChildren(node, this.lower)
       return this.#lowerWhole(node) ?? this.#lowerOperator(mapChildren(node, this.lower))
     } catch (error) {
       throw error instanceof SqlError ? error.at(node.position) : error

@@ -264,7 +264,7 @@ function writeRows(input: Rows, target: Source, writable: readonly DeclaredColum
 }
 
 /** Gives a table another key. A row can move between two of the old keys, so the new key keeps all rows that have it. */
-function regroup(rows: Rows, keys: readonly Expression[], planning: Planning): Rows {
+export function regroup(rows: Rows, keys: readonly Expression[], planning: Planning): Rows {
   const fields = rows.columns.map((column) => ({ name: column.name, value: referenceTo(column) }))
   const latest = callOf('FLINK.LAST_VALUE', { kind: 'struct', fields })
   const groups = planGroups(rows, { where: undefined, keys, calls: [latest], isLast: true }, planning)

@@ -1,3 +1,4 @@
+import { ONLY_LOOKUPS, requireNoView } from '../../catalog/live-view.ts'
 import type { Step } from '../../catalog/query-plan.ts'
 import type { DeclaredColumn, Source } from '../../catalog/source.ts'
 import { ROWTIME, SYSTEM_COLUMNS } from '../../catalog/source-row.ts'
@@ -29,6 +30,18 @@ export function declaredColumnsOf({
   )
 }
 
+/** Every use of a table has the same step, whose store they share. */
+function planSyncedTable(source: Source, planning: Planning): Rows {
+  const name = `Copy${[...planning.sources.keys()].indexOf(source.name) + 1}`
+  return {
+    ...AS_KEYLESS_TABLE,
+    step: { kind: 'copy', input: { kind: 'source', source }, name },
+    columns: source.columns.map((column, index) => toColumn(column.name, column.type, index, '')),
+    width: source.columns.length,
+    leftmost: source,
+  }
+}
+
 /** Reads a stream or table. Only the columns whose names `isUsed` accepts are computed. */
 export function planSource(
   relation: FlinkRelation & { readonly kind: 'source' },
@@ -42,7 +55,9 @@ export function planSource(
       `${formatName(source.name)} has windows in its keys, which this dialect cannot read.`,
       relation.position,
     )
+  if (planning.mode !== 'pull') requireNoView(source, ONLY_LOOKUPS)
   planning.sources.set(source.name, source)
+  if (source.synced !== undefined) return planSyncedTable(source, planning)
   const { watermark, startup } = source.declaration ?? {}
   const { changes } = source.valueFormat
   const keyNames =

@@ -1,3 +1,4 @@
+import { bytes } from '@ottla/client'
 import {
   type FixedKeyProcessorContext,
   KStream,
@@ -34,6 +35,7 @@ import { limitPreaggregation } from './preaggregate.ts'
 import { buildRank } from './rank.ts'
 import { buildRegularJoin } from './regular-join.ts'
 import { splitBatches } from './row-batches.ts'
+import { buildSyncedTable } from './synced-table.ts'
 import { recordHistory } from './table-history.ts'
 import { buildClose, buildFirstSeen, buildSort } from './timed-steps.ts'
 import { compileTranscoder } from './transcoder.ts'
@@ -52,6 +54,7 @@ export class StepBuilder {
 
   /** A topology can have only one source node for each topic, even if the query reads it several times. */
   readonly #sources = new Map<string, RowStream>()
+  readonly #copies = new Map<string, RowTable>()
 
   /** `target` is set if the rows of the last step are written to its topic. */
   constructor(lastStep: Step, environment: RunEnvironment, target?: Source) {
@@ -134,6 +137,8 @@ export class StepBuilder {
         return buildUpsert(step, this.stream(step.input))
       case 'retract':
         return buildRetract(step, this.stream(step.input), environment)
+      case 'copy':
+        return this.#copy(step)
       case 'toChangelog':
         return buildChangelog(this.build(step.input) as RowTable)
       case 'union':
@@ -186,6 +191,16 @@ export class StepBuilder {
     const stream = hasRowBatches(source) ? splitBatches(records, readTimestamp) : records
     this.#sources.set(source.topic, stream)
     return stream
+  }
+
+  #copy(step: StepOf<'copy'>): RowTable {
+    const { topic, synced } = (step.input as StepOf<'source'>).source
+    const known = this.#copies.get(topic)
+    if (known !== undefined) return known
+    const records = this.streams.stream(topic, { key: bytes(), value: bytes(), reset: 'earliest', tombstones: 'keep' })
+    const table = buildSyncedTable(step, { topic, synced: synced! }, records, this.#environment)
+    this.#copies.set(topic, table)
+    return table
   }
 
   #read({ input, source, fields, hasTopicTime }: StepOf<'read'>): RowStream {

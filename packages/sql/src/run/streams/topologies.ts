@@ -1,3 +1,4 @@
+import { bytes } from '@ottla/client'
 import { type FixedKeyProcessorContext, type MaybePromise, type Topology, Windowed } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
 import { isFlinkPlan } from '../../catalog/query-plan.ts'
@@ -8,6 +9,7 @@ import type { RunEnvironment } from '../environment.ts'
 import { createTopicSerdes } from '../record-decoder.ts'
 import { keyColumnsOf, type RecordKey } from '../record-key.ts'
 import { encodeRow } from '../row-encoding.ts'
+import { ViewEvents } from '../sync/view-events.ts'
 import { createTimestampReader } from '../timestamps.ts'
 import type { RowStream } from './flow.ts'
 import { withRetractions } from './retractions.ts'
@@ -32,7 +34,11 @@ export function buildPersistentTopology(
 ): PersistentTopology {
   const { step, target } = plan
   const builder = new StepBuilder(step, environment, plan.writesTopic ? target : undefined)
-  if (plan.writesTopic) {
+  if (target.view !== undefined) {
+    const events = new ViewEvents(target.view)
+    const records = builder.stream(step).map((key, row) => events.encode(encodeRow(key as Row), row))
+    records.to(topic, { key: bytes(), value: bytes() })
+  } else if (plan.writesTopic) {
     const values = withKeyCopy(builder.stream(step), target)
     // In Flink's dialect, a watermark applies only to the readers of a table.
     const rows = target.declaration === undefined ? withTimestamps(values, target, environment) : values

@@ -5,6 +5,7 @@ import { type Gap, type GapListing, type GapPolicy, gapKinds } from '@ottla/plat
 import { StreamsError } from '@ottla/streams'
 import type { PersistentQuery } from '../../catalog/command.ts'
 import { REPARTITION_SETTING } from '../../catalog/key-placement.ts'
+import { APPLY_AGAIN } from '../../catalog/live-view.ts'
 import { listSteps, type QueryPlan } from '../../catalog/query-plan.ts'
 import { isRebuildable } from '../../plan/replace.ts'
 import { formatName } from '../../syntax/format-expression.ts'
@@ -18,6 +19,7 @@ export function adviseRebuild({ id, sink, plan, isInsert, rebuild }: PersistentQ
   // A table's own start wins over the setting.
   const startsAtEnd = listSteps(plan.step).some((step) => step.kind === 'source' && step.flink?.startup === 'latest')
   const hint = startsAtEnd ? " with /*+ OPTIONS('scan.startup.mode'='earliest-offset') */ after each source" : ''
+  if (plan.target.view !== undefined) return APPLY_AGAIN
   if (isInsert)
     return `Run TERMINATE ${id}; ${settings} and then its INSERT again${hint}, into a new topic if its rows must not repeat`
   if (needsNewTopic || !isRebuildable(plan))

@@ -20,7 +20,7 @@ async function fail(error, durationsMs = [0]) {
     context.clock.advance(durationsMs[delays.length])
     throw error
   }
-  const query = { id: 'Q', plan: { step: { kind: 'source', source: { topic: 't' } }, writesTopic: false } }
+  const query = { id: 'Q', plan: { step: { kind: 'source', source: { topic: 't' } }, target: {}, writesTopic: false } }
   const runner = new QueryRunner(
     { ...context, logs: new ProcessingLogs(context), permissions: { requireNoSecrets } },
     query,

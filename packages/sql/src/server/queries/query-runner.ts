@@ -5,7 +5,9 @@ import type { WorkStatus } from '@ottla/platform/internal/work-status'
 import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import { FAIL_ON_ROW_SETTING, isShadow, type PersistentQuery } from '../../catalog/command.ts'
+import { APPLY_AGAIN } from '../../catalog/live-view.ts'
 import { isRebuildable } from '../../plan/replace.ts'
+import type { RunEnvironment } from '../../run/environment.ts'
 import { failAtRows, isFailedRow } from '../../run/failed-row.ts'
 import type { TableReader } from '../../run/streams/table-reader.ts'
 import { buildPersistentTopology } from '../../run/streams/topologies.ts'
@@ -28,6 +30,7 @@ export function buildQuery(
   query: PersistentQuery,
   log = context.logs.open(query.id),
   onGap?: (gap: Gap) => GapPolicy,
+  onTableProblem?: RunEnvironment['onTableProblem'],
 ) {
   const settings = context.settings.withStored(query.settings)
   const { step, target } = query.plan
@@ -45,7 +48,10 @@ export function buildQuery(
     if (onGap?.(gap) === 'stop') throw new StreamsError('gap', formatGap(gap))
   }
   const topic = query.rebuild && stagingTopicOf(settings, query.id)
-  return { ...buildPersistentTopology(query, { ...environment, onGap: onValueGap }, topic), application }
+  return {
+    ...buildPersistentTopology(query, { ...environment, onGap: onValueGap, onTableProblem }, topic),
+    application,
+  }
 }
 
 /** Returns where a query writes. It does not run while the last of its staged rows are copied. */
@@ -73,6 +79,8 @@ export class QueryRunner {
   readonly chain: QueryChain
   readonly #context: ServiceContext
   readonly #metSubjects = new Set<string>()
+  /** Why a live view has stopped following some tables of its sync. */
+  readonly #tableProblems = new Map<string, string>()
   readonly #stopping = new AbortController()
   readonly #errors: QueryFailure[] = []
   readonly #ended: Promise<void>
@@ -101,7 +109,7 @@ export class QueryRunner {
   }
 
   get state(): QueryStatus['state'] {
-    return this.#failure !== undefined || this.#stoppingGaps.length > 0
+    return this.#failure !== undefined || this.#stoppingGaps.length > 0 || this.#tableFailure !== undefined
       ? 'ERROR'
       : this.#query.isPaused
         ? 'PAUSED'
@@ -109,15 +117,22 @@ export class QueryRunner {
   }
 
   get health(): WorkStatus {
-    const { id, isPaused } = this.#query
+    const { id, isPaused, plan } = this.#query
     const [gap] = this.#stoppingGaps
     if (gap !== undefined)
       return {
         state: 'stopped',
         reason: gap.message,
-        remedy: `To accept the gap, run: ottla gaps acknowledge ${gap.id} --of ${id}`,
+        remedy: plan.target.view ? APPLY_AGAIN : `To accept the gap, run: ottla gaps acknowledge ${gap.id} --of ${id}`,
       }
     if (this.#failure !== undefined) return this.#failure
+    const reason = this.#tableFailure
+    if (reason !== undefined)
+      return {
+        state: 'stopped',
+        reason,
+        remedy: `Unless a migration is still running, fix the query or the table. ${APPLY_AGAIN}`,
+      }
     if (isPaused)
       return { state: 'stopped', reason: 'a user has paused it', remedy: `Run: RESUME ${id};`, isRequested: true }
     const { rebuild } = this.#query
@@ -191,6 +206,11 @@ export class QueryRunner {
       errors: [
         ...this.#errors,
         ...this.#describeMisplaced(tasks),
+        ...[this.#tableFailure ?? []]
+          .flat()
+          .map(
+            (errorMessage) => ({ type: 'USER', timestamp: this.#context.client.clock.now(), errorMessage }) as const,
+          ),
         ...this.#stoppingGaps.map((gap) => describeStop(this.#query.id, gap)),
       ],
       ...(restoring.length > 0 && {
@@ -217,6 +237,14 @@ export class QueryRunner {
       reorderedRowCount: this.log.reorderedRowCount,
       watermark: slowestWatermark(tasks.map(({ watermark, heldBy }) => ({ timestamp: watermark, heldBy }))),
     }
+  }
+
+  /** A task that has moved to another server reports its table there. */
+  get #tableFailure(): string | undefined {
+    if (this.#tableProblems.size === 0) return undefined
+    const active = this.#listTasks().flatMap(({ role, inputs }) => (role === 'standby' ? [] : inputs))
+    const [failure] = [...this.#tableProblems].filter(([topic]) => active.some((input) => input.topic === topic))
+    return failure?.[1]
   }
 
   get #policy(): GapPolicy {
@@ -316,7 +344,14 @@ export class QueryRunner {
       if (onGap(gap) === 'stop') throw new StreamsError('gap', gap.detail!)
     }
     if (this.#stopping.signal.aborted) return
-    const { topology, table, application } = buildQuery(this.#context, this.#query, this.log, onGap)
+    const { topology, table, application } = buildQuery(
+      this.#context,
+      this.#query,
+      this.log,
+      onGap,
+      (topic, problem) =>
+        problem === undefined ? this.#tableProblems.delete(topic) : this.#tableProblems.set(topic, problem),
+    )
     const onStateChange = (state: string) => {
       if (state === 'running') this.#failure = undefined
       this.#startingSinceMs = state === 'running' ? undefined : (this.#startingSinceMs ?? client.clock.now())
@@ -359,6 +394,11 @@ function describeStop(queryId: string, { id, code, message, lastMs }: GapListing
 /** Adds the remedies to the errors that every restart meets again. */
 function withRemedy(error: unknown, query: PersistentQuery): unknown {
   const queryId = query.id
+  if (isFailedRow(error) && query.plan.target.view !== undefined)
+    return advise(
+      { kind: 'processing', message: messageOf(error), cause: error },
+      `Fix the row or the query. ${APPLY_AGAIN}.`,
+    )
   if (isFailedRow(error)) {
     // A replacement cannot change a grouping or an aggregate, and keeps the rows that are already repartitioned.
     const change = isShadow(query)

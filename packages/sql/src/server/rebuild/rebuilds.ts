@@ -1,7 +1,9 @@
+import { createHash } from 'node:crypto'
 import { isRetriableError, type RecordToSend } from '@ottla/client'
 import { messageOf } from '@ottla/platform'
 import { KafkaError } from '@ottla/protocol'
 import { type CatalogChange, type PersistentQuery, REBUILD_VERSION, type Rebuild } from '../../catalog/command.ts'
+import { ViewEvents } from '../../run/sync/view-events.ts'
 import { deleteTopic } from '../cluster/kafka-cluster.ts'
 import type { CommandStore, PreparedEntry } from '../commands/command-state.ts'
 import type { PersistentQueries } from '../queries/persistent-queries.ts'
@@ -174,14 +176,23 @@ class Phase {
 
   async #copy(until: readonly number[]): Promise<void> {
     const { client } = this.#parts.context
-    const { topic } = this.#query.plan.target
+    const { topic, view } = this.#query.plan.target
     const [from, signal] = [this.#rebuild.copied, this.#ending.signal]
-    const old = from === undefined ? { topic, until: await listOffsets(client, topic, 'latest') } : undefined
+    const old =
+      from === undefined && view === undefined
+        ? { topic, until: await listOffsets(client, topic, 'latest') }
+        : undefined
     const readStaged = () => readRange(client, { topic: this.#staging, from, until }, signal)
     let [records, sizeBytes]: [RecordToSend[], number] = [[], 0]
-    for await (const record of listLatestRows(readStaged, old && (() => readRange(client, old, signal)))) {
+    const latest = listLatestRows(readStaged, old && (() => readRange(client, old, signal)))
+    // A view's columns can change, and its topic has lost the old rows, so its readers get a whole read instead of tombstones.
+    const readId = `v${createHash('sha256').update(`${this.#query.id} ${view?.fingerprint}`).digest('hex').slice(0, 12)}`
+    const isRead = view !== undefined && from === undefined
+    for await (const record of isRead
+      ? new ViewEvents(view).asRead(latest, readId, this.#rebuild.replacedId === '')
+      : latest) {
       records.push(record)
-      sizeBytes += RECORD_OVERHEAD_BYTES + record.key!.length + (record.value?.length ?? 0)
+      sizeBytes += RECORD_OVERHEAD_BYTES + (record.key?.length ?? 0) + (record.value?.length ?? 0)
       if (sizeBytes < TRANSACTION_BYTES) continue
       await this.#append({ entry: undefined, rows: { topic, records } })
       records = []

@@ -1,7 +1,9 @@
 /** A query that rebuilds a table writes to a staging topic, from which its latest rows are copied to the table's topic. */
+
 import { createHash } from 'node:crypto'
 import type { Client, ConsumedRecord, RecordToSend } from '@ottla/client'
 import type { PersistentQuery } from '../../catalog/command.ts'
+import { listSteps } from '../../catalog/query-plan.ts'
 import { ensureTopic } from '../cluster/kafka-cluster.ts'
 import type { StartOffsets } from '../cluster/start-offsets.ts'
 import { applicationIdOf, inputTopicsOf, stagingTopicOf } from '../queries/query-application.ts'
@@ -41,9 +43,14 @@ export async function openStaging({ client, settings }: ServiceContext, query: P
       'message.timestamp.type': 'CreateTime',
     },
   })
-  const offsets = inputTopicsOf(query).map(async (topic) =>
-    (await listOffsets(client, topic, 'earliest')).map((offset, partition) => ({ topic, partition, offset })),
+  const synced = listSteps(query.plan.step).flatMap((step) =>
+    step.kind === 'source' && step.source.synced ? step.source : [],
   )
+  const offsets = inputTopicsOf(query).map(async (topic) => {
+    const start = synced.find((source) => source.topic === topic)?.synced?.start
+    const starts = start === undefined ? await listOffsets(client, topic, 'earliest') : [start]
+    return starts.map((offset, partition) => ({ topic, partition, offset }))
+  })
   return { groupId: applicationIdOf(settings, query.id), offsets: (await Promise.all(offsets)).flat() }
 }
 

@@ -339,6 +339,7 @@ function toCommandId(statement: CommandStatement): string {
     case 'createSource':
     case 'createAs':
       return `${statement.type.toLowerCase()}/${quoteName(statement.name)}/create`
+    case 'applyView':
     case 'rebuildTable':
       return `table/${quoteName(statement.name)}/rebuild`
     case 'flinkTable':

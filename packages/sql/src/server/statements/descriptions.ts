@@ -67,6 +67,9 @@ export class Descriptions {
       statement,
       ...(valueFormat.isExact && { hasExactTypes: true }),
       ...(source.declaration !== undefined && { dialect: 'flink' }),
+      ...(source.view !== undefined && {
+        view: { name: source.view.name, sync: source.view.sync, key: source.view.key, query: source.view.query },
+      }),
       queryOffsetSummaries: isVisible ? await Promise.all(writers.map((query) => this.#summarizeOffsets(query))) : [],
       sourceConstraints: [...new Set(readers.filter(({ isInsert }) => !isInsert).map(({ sink }) => sink))],
       clusterStatistics,

@@ -35,6 +35,7 @@ import {
   sourcesOf,
 } from './listings.ts'
 import { previewScript } from './preview.ts'
+import { previewView } from './preview-view.ts'
 import { insertValues, planValues } from './row-inserter.ts'
 import { Session, type SqlRequest } from './session.ts'
 import { TopicDeletions } from './topic-deletions.ts'
@@ -183,6 +184,8 @@ export class StatementRunner {
         return this.#listQueries(statement.isExtended)
       case 'preview':
         return previewScript(statement.request, this.#parts, session.caller)
+      case 'previewView':
+        return previewView(statement, this.#parts, session)
       case 'explainQuery':
         return { '@type': 'queryDescription', queryDescription: await this.#explainQuery(statement) }
       case 'explainStatement':

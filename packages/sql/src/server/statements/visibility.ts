@@ -103,7 +103,11 @@ function listChangedNames(statement: Statement): string[] {
   if ('target' in statement) return [statement.target]
   if (statement.kind === 'swapSources') return [statement.name, statement.otherName]
   const isChange =
-    statement.kind === 'rebuildTable' || statement.kind === 'alterSource' || statement.kind === 'dropSource'
+    statement.kind === 'rebuildTable' ||
+    statement.kind === 'alterSource' ||
+    statement.kind === 'dropSource' ||
+    statement.kind === 'applyView' ||
+    statement.kind === 'previewView'
   return isChange || ('orReplace' in statement && statement.orReplace) ? [statement.name] : []
 }
 

@@ -61,7 +61,7 @@ export async function startSqlServer(site: Site, name = 'sql'): Promise<string> 
     listeners: url,
     'metrics.listen': probes,
     'bootstrap.servers': '$OTTLA_BOOTSTRAP_SERVER',
-    'ksql.schema.registry.url': '$OTTLA_REGISTRY',
+    ...(site.env.OTTLA_REGISTRY && { 'ksql.schema.registry.url': '$OTTLA_REGISTRY' }),
     'ksql.connect.url': '$OTTLA_CONNECT_URL',
     'ksql.streams.state.dir': join(site.folder, `${name}-state`),
   })

@@ -2,7 +2,6 @@ import {
   killEach,
   LONG_OUTAGE_MS,
   migrate,
-  NEW_PARTITIONS_WITHIN_MS,
   rejectPassword,
   replaceColumn,
   requireColumn,
@@ -10,12 +9,11 @@ import {
   restartInTurn,
   runQuietly,
   takeAway,
-  takeRegistryAway,
 } from '../events.ts'
 import { cellsOf, type Job, type JobEvent, withoutCalls, withoutClusterEvents, withoutTimers } from '../job.ts'
-import { type Row, Violation } from '../observer.ts'
+import type { Row } from '../observer.ts'
 import { createDatabase, PASSWORD, startDatabaseServer } from '../site/databases.ts'
-import { readHealth, startBroker, startRegistry, startSqlServer, startWorker } from '../site/servers.ts'
+import { readHealth, startBroker, startSqlServer, startWorker } from '../site/servers.ts'
 import { COUNTRIES, Shop } from '../site/shop.ts'
 import type { Site } from '../site/site.ts'
 
@@ -37,17 +35,9 @@ async function start(site: Site) {
   const shop = new Shop(source)
   await shop.fill(100)
   await startBroker(site)
-  await startRegistry(site)
   await startWorker(site)
   const sqlUrls = [await startSqlServer(site)]
-  Object.assign(site.env, {
-    SOURCE_HOST: '127.0.0.1',
-    SOURCE_PORT: String(source.port),
-    SOURCE_PASSWORD: PASSWORD,
-    TARGET_HOST: '127.0.0.1',
-    TARGET_PORT: String(target.port),
-    TARGET_PASSWORD: PASSWORD,
-  })
+  Object.assign(site.env, { SOURCE_URL: source.url(PASSWORD), TARGET_URL: target.url(PASSWORD) })
   await site.run(APPLY)
   /** The queries of the source's own answer, and of the report. */
   const queries = { expected: REVENUE, report: REPORT }
@@ -94,30 +84,18 @@ function addColumn(clause: string): ViewEvent {
     await job.source.query(`ALTER TABLE items ADD discount numeric(10, 2) ${clause}`)
     await job.source.query('UPDATE items SET discount = 2.25 WHERE order_id < 120')
     await observer.watch(15_000)
-    site.edit('revenue.sql', 'AS total', 'AS total, SUM(discount) AS discount')
+    site.edit('kafka.yaml', 'AS total', 'AS total, SUM(discount) AS discount')
     await site.run(APPLY)
   }
 }
 
-const addPartitions: ViewEvent = async ({ site, observer }) => {
-  observer.allowAnyStatus()
-  await site.run('ottla topics alter shop.public.items --partitions 3')
-  // The worker would otherwise use the new partitions only after five minutes.
-  await site.run('ottla connect restart shop-changes')
-  await observer.watch(30_000)
-  await observer.expectResult(NEW_PARTITIONS_WITHIN_MS)
-}
-
-/** A decimal has no NaN. The status must name the table, and a command after which the corrected row arrives. */
+/** A decimal has no NaN. The status must name the table. */
 const writeBadValue: ViewEvent = async ({ site, job, observer }) => {
   await job.source.query("INSERT INTO items (id, order_id, amount) VALUES (99, 1, 'NaN')")
   await observer.expectStatus(/items/)
   observer.allowAnyStatus()
   await job.source.query('UPDATE items SET amount = 1 WHERE id = 99')
-  const { text } = await job.status()
-  const [advice] = /(?<=run: )ottla [\w -]+$/m.exec(text) ?? []
-  if (advice === undefined) throw new Violation(`the status names no command: ${text}`)
-  await site.run(advice)
+  await site.run('ottla sync repair shop items')
 }
 
 /** A total outgrows the type of its column, and then its country loses all rows. */
@@ -142,14 +120,14 @@ const WIDEN = [
 
 const changeFilter: ViewEvent = async ({ site, job, observer }) => {
   observer.allowAnyStatus()
-  site.edit('revenue.sql', '  GROUP BY', '  WHERE amount > 50\n  GROUP BY')
+  site.edit('kafka.yaml', 'GROUP BY', 'WHERE amount > 50 GROUP BY')
   await site.run(APPLY)
   job.queries.expected = REVENUE.replace('GROUP BY', 'WHERE amount > 50 GROUP BY')
 }
 
 const addAggregate: ViewEvent = async ({ site, job, observer }) => {
   observer.allowAnyStatus()
-  site.edit('revenue.sql', 'AS total', 'AS total, SUM(order_id) AS checksum')
+  site.edit('kafka.yaml', 'AS total', 'AS total, SUM(order_id) AS checksum')
   await site.run(APPLY)
   job.queries.expected = REVENUE.replace('sum(amount)::float8', '$&, sum(order_id)')
   job.queries.report = REPORT.replace('total::float8', "$&, to_jsonb(revenue) ->> 'checksum'")
@@ -160,20 +138,9 @@ const joinTable: ViewEvent = async ({ site, job, observer }) => {
   observer.allowAnyStatus()
   await job.source.query(`
     CREATE TABLE shops (id bigint PRIMARY KEY); INSERT INTO shops VALUES (1);
-    ALTER TABLE orders ADD shop_id bigint DEFAULT 1; UPDATE orders SET shop_id = 1`)
+    ALTER TABLE orders ADD shop_id bigint DEFAULT 1`)
   await observer.watch(10_000)
-  site.edit('kafka.yaml', 'public.items\n', 'public.items,public.shops\n')
-  site.edit('kafka.yaml', 'connectors:', '  shop.public.shops: { config: { cleanup.policy: compact } }\nconnectors:')
-  site.edit(
-    'revenue.sql',
-    'CREATE TABLE order_countries AS\n  SELECT orders.pk AS pk, country\n  FROM orders JOIN',
-    `CREATE TABLE shops (pk STRUCT<id BIGINT> PRIMARY KEY, id BIGINT)
-      WITH (KAFKA_TOPIC='shop.public.shops', KEY_FORMAT='JSON', VALUE_FORMAT='AVRO');
-    CREATE TABLE shop_orders AS
-      SELECT orders.pk AS pk, customer_id FROM orders JOIN shops ON STRUCT(id := orders.shop_id) = shops.pk;
-    CREATE TABLE order_countries AS
-      SELECT orders.pk AS pk, country FROM shop_orders orders JOIN`,
-  )
+  site.edit('kafka.yaml', 'GROUP BY', 'JOIN shops s ON s.id = o.shop_id GROUP BY')
   await site.run(APPLY)
 }
 
@@ -181,14 +148,14 @@ const cell = cellsOf(start)
 
 export const liveView: Job = {
   name: 'live-view',
-  size: { files: ['kafka.yaml', 'revenue.sql'], unit: 'lines', limit: 60 },
+  size: { files: ['kafka.yaml'], unit: 'lines', limit: 13 },
   year: {
     'set-up': cell((scene) => runQuietly(scene).then(() => fillAndEmptyGroup(scene))),
     restart: cell(restartAll),
     'broker-away': cell(takeAway('broker', /broker/)),
-    'registry-away': cell(takeRegistryAway('worker', 'sql')),
-    'source-away': cell(takeAway('source', /shop-changes.*(database|PostgreSQL)/)),
-    'target-away': cell(takeAway('target', /revenue-db.*(database|PostgreSQL)/)),
+    'registry-away': 'It uses no registry.',
+    'source-away': cell(takeAway('source', /source.*(database|PostgreSQL)/)),
+    'target-away': cell(takeAway('target', /view-revenue-sink.*(database|PostgreSQL)/)),
     'store-away': 'It uses no object store.',
     'long-outage': cell(takeAway('broker', /broker/, LONG_OUTAGE_MS)),
     kill: cell(killEach),
@@ -205,7 +172,10 @@ export const liveView: Job = {
     'new-secret': cell(async ({ site, job, observer }) => {
       observer.allowAnyStatus()
       for (const database of [job.source, job.target]) await database.setPassword('second-secret')
-      Object.assign(site.env, { SOURCE_PASSWORD: 'second-secret', TARGET_PASSWORD: 'second-secret' })
+      Object.assign(site.env, {
+        SOURCE_URL: job.source.url('second-secret'),
+        TARGET_URL: job.target.url('second-secret'),
+      })
       await observer.watch(5000)
       await site.run(APPLY)
     }),
@@ -217,7 +187,7 @@ export const liveView: Job = {
     'changed-filter': cell(changeFilter),
     'new-aggregate': cell(addAggregate),
     'new-join': cell(joinTable),
-    'more-partitions': cell(addPartitions),
+    'more-partitions': 'Its input is a database, and the sync owns its topics.',
     'bad-record': cell(writeBadValue),
     backfill: cell(({ job, observer }) => job.shop.backfill().then(() => observer.watch(10_000))),
     ...withoutCalls,

@@ -1,0 +1,43 @@
+import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
+import { expect, onTestFinished, test } from 'vitest'
+import { RandomViews, SCHEMA } from '../testing/random-views.ts'
+import { startViewSite } from '../testing/view-site.ts'
+
+/** For a longer search, set OTTLA_VIEW_SEEDS to a list such as 2,3,4. */
+const SEEDS = (process.env.OTTLA_VIEW_SEEDS ?? '1').split(',').map(Number)
+const VIEW_COUNT = 8
+
+test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
+  'random views equal their queries in PostgreSQL through random changes and migrations, with the seed %i',
+  { tags: 'slow', timeout: 400_000 },
+  async (seed) => {
+    const site = await startViewSite()
+    onTestFinished(() => site.stop())
+    const timeZone = seed % 3 === 0 ? 'UTC' : 'Europe/Berlin'
+    const random = new RandomViews(seed)
+    const { from, to } = await site.createDatabases(
+      'oracle',
+      SCHEMA,
+      seed % 2 === 1 ? "LOCALE 'C.UTF-8'" : "LOCALE 'C'",
+    )
+    await site.postgres.sql('oracle', `ALTER DATABASE oracle SET TimeZone = '${timeZone}'`)
+    const write = (count: number) =>
+      site.postgres.sql('oracle', Array.from({ length: count }, () => random.change()).join(';'))
+    await write(80)
+    const queries = [random.everyForm(), ...Array.from({ length: VIEW_COUNT }, () => random.query())]
+    await site.apply({
+      syncs: { oracle: { from } },
+      views: Object.fromEntries(queries.map((query, index) => [`v${index}`, { query, to }])),
+    })
+    let rowCount = 0
+    for (let round = 0; round < 5; round++) {
+      for (const [index, query] of queries.entries())
+        rowCount += (await site.expectEqual('oracle', `v${index}`, query, timeZone)).length
+      if (round === 4) break
+      await write(20)
+      await site.postgres.sql('oracle', random.migration())
+      await write(30)
+    }
+    expect(rowCount).toBeGreaterThan(200)
+  },
+)

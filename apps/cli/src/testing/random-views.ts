@@ -1,0 +1,384 @@
+/** Random queries, changes and migrations for the test that has PostgreSQL as the oracle of live views. */
+
+type Kind = 'int' | 'num' | 'any' | 'dbl' | 'text' | 'bool' | 'ts' | 'tz' | 'date'
+
+export const TABLES = ['a', 'b', 'c']
+
+const COLUMNS = `id int PRIMARY KEY, k int, i int, l bigint, n numeric(9, 3), f numeric, d float8, r real, s text, v varchar(12), y boolean,
+  t timestamp, z timestamptz, day date, u uuid, e mood, j jsonb, pad char(4)`
+export const SCHEMA = `CREATE TYPE mood AS ENUM ('sad', 'ok'); ${TABLES.map((name) => `CREATE TABLE ${name} (${COLUMNS})`).join('; ')}`
+
+const TEXTS = ["''", "'a'", "'Ab'", "' a b '", "'É𝄞ß'", "'ﬁ'", "'a%_'", "'İi'", "'12'", "'o''k'"]
+const TIMES = [
+  '2026-03-29 01:30:00.000001',
+  '2026-03-29 02:30:00',
+  '2026-10-25 00:30:59.999999',
+  '2026-10-25 02:30:00',
+  '2024-02-29 23:59:59.5',
+  '2021-01-03 12:00:00',
+  '1969-12-31 23:59:59.25',
+  '2026-01-31 00:00:00',
+]
+const UUIDS = ["'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'", "'00000000-0000-4000-8000-00000000000f'"]
+
+/** A capital word stands for an expression of that kind. `ANY` is a numeric whose scale is not known. */
+const FORMS: Readonly<Record<Kind, readonly string[]>> = {
+  int: [
+    ...[
+      '(INT + INT)',
+      '(INT - INT)',
+      '(INT % 97 * 3)',
+      '(INT / NULLIF(INT, 0))',
+      'mod(INT, 7)',
+      'abs(INT)',
+      '(- INT)',
+      '(NUM)::bigint',
+      '(ANY)::bigint',
+      '(DBL)::bigint',
+      '(BOOL)::int',
+    ],
+    ...[
+      'length(TEXT)',
+      'strpos(TEXT, TEXT)',
+      'position(TEXT IN TEXT)',
+      '(DATE - DATE)',
+      'greatest(INT, INT)',
+      'nullif(INT, INT)',
+    ],
+  ],
+  num: [
+    ...[
+      '(NUM + INT)',
+      '(NUM * NUM)',
+      '(NUM - NUM)',
+      '(NUM % 2.5)',
+      'round(ANY, 2)',
+      'round(NUM)',
+      'round(NUM, -1)',
+      'trunc(ANY, 1)',
+      'floor(ANY)',
+      'ceil(NUM)',
+      'abs(NUM)',
+      'least(NUM, INT)',
+    ],
+    ...[
+      '(ANY)::numeric(30, 4)',
+      '(DBL)::numeric(30, 6)',
+      'CAST(INT AS numeric)',
+      'extract(FIELD FROM TS)',
+      'extract(FIELD FROM TZ)',
+      'extract(epoch FROM TZ)',
+      'extract(epoch FROM TS - TS)',
+      'extract(isodow FROM DATE)',
+    ],
+  ],
+  any: [
+    '(NUM / NULLIF(NUM, 0))',
+    '(INT / 7.0)',
+    '(100.0 * INT / NULLIF(INT, 0))',
+    '(ANY + NUM)',
+    '(ANY * 1.5)',
+    'NUM',
+    '(DBL)::numeric',
+    '$.r::numeric',
+  ],
+  dbl: [
+    '(DBL + DBL)',
+    '(DBL * INT)',
+    '(DBL / 3)',
+    '(NUM)::float8',
+    'round(DBL)',
+    'floor(INT)',
+    "date_part('FIELD', TZ)",
+    'abs(DBL)',
+    '($.r * 2)',
+    'CAST(INT AS double precision)',
+  ],
+  text: [
+    ...[
+      '(TEXT || TEXT)',
+      '(TEXT || INT)',
+      'lower(TEXT)',
+      'upper(TEXT)',
+      'trim(TEXT)',
+      "trim(LEADING 'a ' FROM TEXT)",
+      'rtrim(TEXT, TEXT)',
+      'left(TEXT, SMALL)',
+      'right(TEXT, SMALL)',
+      'substring(TEXT FROM SMALL FOR 2)',
+      'substr(TEXT, SMALL)',
+    ],
+    ...[
+      'replace(TEXT, TEXT, TEXT)',
+      "split_part(TEXT, ' ', 2)",
+      'concat(TEXT, INT, BOOL, $.pad)',
+      'concat_ws(TEXT, TEXT, $.n, DATE)',
+      '(INT)::text',
+      '(BOOL)::text',
+      '$.n::text',
+      '$.e::text',
+      '$.u::text',
+      '$.pad::text',
+      '(TEXT)::varchar(2)',
+    ],
+    ...[
+      "to_char(TS, 'YYYY-MM-DD HH24:MI:SS')",
+      "to_char(TZ, 'dd.mm.yyyy')",
+      "($.j ->> 'x')",
+      "($.j -> 'y' ->> 'x')",
+      "($.j ->> 'y')",
+      'least(TEXT COLLATE "C", TEXT)',
+      'nullif(TEXT, TEXT)',
+    ],
+  ],
+  bool: [
+    ...[
+      '(INT < INT)',
+      '(NUM >= INT)',
+      '(ANY = NUM)',
+      '(DBL > NUM)',
+      '($.r = 0.1)',
+      '(TEXT = TEXT)',
+      '(TEXT COLLATE "C" < TEXT)',
+      '(TS < TS)',
+      '(TZ >= TS)',
+      '(DATE <= TZ)',
+      "(TZ > '2026-03-29 02:00')",
+      "(TS < '2026-01-31')",
+    ],
+    ...[
+      '(BOOL AND BOOL)',
+      '(BOOL OR BOOL)',
+      '(NOT BOOL)',
+      '(BOOL IS NOT TRUE)',
+      '(TEXT IS NULL)',
+      '(INT NOTNULL)',
+      '(INT IS DISTINCT FROM INT)',
+      '(INT BETWEEN SMALL AND NUM)',
+      '(INT NOT IN (1, 2, INT))',
+      '(INT IN (0, NULL, 3))',
+    ],
+    ...[
+      "(TEXT LIKE '_b%')",
+      "(TEXT NOT ILIKE 'a%')",
+      "(TEXT ILIKE '%é%')",
+      "(TEXT LIKE 'a\\%\\_')",
+      "($.e = 'ok')",
+      "($.e <> 'sad'::mood)",
+      `($.u = ${UUIDS[0]!.toUpperCase()})`,
+      '($.u < $.u)',
+    ],
+    "((TEXT)::text = ANY ((ARRAY['a'::character varying, 'Ab'::character varying])::text[]))",
+  ],
+  ts: [
+    "date_trunc('UNIT', TS)",
+    "(TS + interval '1 month 2 days')",
+    "(DATE - interval '90 minutes')",
+    "(TZ AT TIME ZONE 'America/New_York')",
+    '(TZ)::timestamp',
+    '(DATE)::timestamp',
+    'greatest(TS, TS)',
+  ],
+  tz: [
+    "date_trunc('UNIT', TZ)",
+    "date_trunc('month', DATE)",
+    "(TZ - '1 day 01:00:00'::interval)",
+    "(TZ + INTERVAL '1' YEAR)",
+    "(TS AT TIME ZONE 'Europe/Berlin')",
+    '(TS)::timestamptz',
+  ],
+  date: ['(TS)::date', '(TZ)::date', 'date(TZ)', '(DATE + SMALL)', '(DATE - 400)'],
+}
+
+const LEAVES: Readonly<Record<Kind, readonly string[]>> = {
+  int: ['$.i', '$.l', '$.k', '$.id', '3'],
+  num: ['$.n', '$.n', '2.50', '1e2'],
+  any: ['$.f', '$.n'],
+  dbl: ['$.d'],
+  text: ['$.s', '$.v', '$.s', ...TEXTS.slice(0, 3).map((text) => `${text}::text`)],
+  bool: ['$.y', '$.y', 'TRUE'],
+  ts: ['$.t', '$.t', "TIMESTAMP '2026-03-29 02:30:00'"],
+  tz: ['$.z', '$.z', "'2026-10-25T02:30:00+01'::timestamptz"],
+  date: ['$.day', '$.day', "DATE '2024-01-31'"],
+}
+
+const AGGREGATES = [
+  ...[
+    'count(*)',
+    'count(TEXT)',
+    'count(DISTINCT INT)',
+    'sum(INT)',
+    'sum(NUM)',
+    'sum(ANY)',
+    'sum(DISTINCT INT)',
+    'avg(INT)',
+    'avg(NUM)',
+    'round(avg(NUM), 2)',
+    'min(NUM)',
+    'max(DBL)',
+    'max(TZ)',
+    'min(DATE)',
+  ],
+  ...[
+    'max(TEXT COLLATE "C")',
+    'bool_and(BOOL)',
+    'bool_or(BOOL)',
+    'count(*) FILTER (WHERE BOOL)',
+    'sum(NUM) FILTER (WHERE BOOL)',
+    'coalesce(sum(NUM), 0) / count(*)',
+  ],
+]
+
+const WORDS: Readonly<Record<string, readonly string[]>> = {
+  SMALL: ['0', '1', '2', '(-1)', '9'],
+  FIELD: ['year', 'isoyear', 'quarter', 'month', 'week', 'day', 'doy', 'dow', 'hour', 'minute'],
+  UNIT: ['year', 'quarter', 'month', 'week', 'day', 'hour', 'minute', 'second'],
+}
+const PLACEHOLDER = /\b(INT|NUM|ANY(?! \()|DBL|TEXT|BOOL|TS|TZ|DATE(?! ')|SMALL|FIELD|UNIT)\b|\$/g
+const KINDS = Object.keys(FORMS) as Kind[]
+
+export class RandomViews {
+  #state: number
+  #migrationCount = 0
+
+  constructor(seed: number) {
+    this.#state = seed
+  }
+
+  /** Returns a query that selects each form of expression once, over the table `a`. */
+  everyForm(): string {
+    const items = Object.values(FORMS).flatMap((forms) => forms.map((form) => this.#fill(form, ['a'], 0)))
+    return `SELECT a.id, ${this.#name(items)} FROM a`
+  }
+
+  query(): string {
+    const [from, aliases] = this.#from()
+    const fill = (form: string, depth = 1) => this.#fill(form, aliases, depth)
+    const any = (depth: number) => this.#expression(this.#pick(KINDS), aliases, depth)
+    const where = this.#pick([
+      '',
+      ` WHERE ${fill('BOOL IS NOT FALSE')}`,
+      ` WHERE ${fill('$.k IS NULL OR $.id > 4')}`,
+      ` WHERE ${fill('$.id > 2')}`,
+    ])
+    switch (this.#below(5)) {
+      case 0:
+        return `SELECT ${this.#name(this.#times(12, () => any(3)))} FROM ${from}${where}`
+      case 1:
+        return `SELECT DISTINCT ${this.#name([any(1), any(0)])} FROM ${from}${where} ${this.#pick(['UNION', 'UNION ALL'])} SELECT NULL, NULL FROM c`
+      default: {
+        const keys = this.#pick([[fill('$.k')], [any(1)], [any(0), fill('$.e')], ['a.id', 'a.s', 'a.j']])
+        const groupBy = keys[0] === 'a.id' ? 'a.id' : keys.map((_, index) => index + 1).join(', ')
+        const items = [...keys, ...this.#times(8, () => fill(this.#pick(AGGREGATES)))]
+        return `SELECT ${this.#name(items)} FROM ${from}${where} GROUP BY ${groupBy}${this.#pick(['', '', ' HAVING count(*) > 1'])} ORDER BY 1`
+      }
+    }
+  }
+
+  change(): string {
+    const [table, id] = [this.#pick(TABLES), this.#below(24)]
+    const values = this.#row()
+    switch (this.#below(8)) {
+      case 0:
+        return `DELETE FROM ${table} WHERE id = ${id}`
+      case 1:
+        return `UPDATE ${table} SET id = ${id} WHERE id = ${this.#below(24)} AND NOT EXISTS (SELECT FROM ${table} WHERE id = ${id})`
+      case 2:
+        return `UPDATE ${table} SET k = ${values[0]}, n = ${values[3]} WHERE id % 5 = ${id % 5}`
+      default: {
+        const names = 'k, i, l, n, f, d, r, s, v, y, t, z, day, u, e, j, pad'
+        return `INSERT INTO ${table} (id, ${names}) VALUES (${id}, ${values}) ON CONFLICT (id) DO UPDATE SET (${names}) = (${names.replace(/\w+/g, 'excluded.$&')})`
+      }
+    }
+  }
+
+  /** Returns a migration that every view has to follow without an edit. */
+  migration(): string {
+    const [alter, extra] = [`ALTER TABLE ${this.#pick(TABLES)}`, `extra${this.#migrationCount++}`]
+    return this.#pick([
+      `${alter} ADD ${extra} int DEFAULT 7`,
+      `${alter} ADD ${extra} float8 DEFAULT random()`,
+      `${alter} ALTER n TYPE numeric(${12 + this.#migrationCount}, 3), ALTER v TYPE text`,
+      `${alter} ALTER k TYPE bigint USING k + 1`,
+      `${alter} ADD ${extra} text DEFAULT 'new'; ${alter} DROP s; ${alter} RENAME ${extra} TO s`,
+      `${alter} RENAME l TO ${extra}; ${alter} ADD l bigint DEFAULT 5`,
+      alter.replace('ALTER', 'TRUNCATE'),
+    ])
+  }
+
+  #from(): [string, string[]] {
+    const join = () => this.#pick(['JOIN', 'LEFT JOIN', 'LEFT JOIN', 'RIGHT JOIN', 'FULL JOIN'])
+    return this.#pick<[string, string[]]>([
+      ['a', ['a']],
+      [`a ${join()} b ON b.k = a.id`, ['a', 'b']],
+      [`((a ${join()} b ON ((b.k = a.k) AND b.id <> a.id)) ${join()} public.c ON (c.id = b.k))`, ['a', 'b', 'c']],
+      ['a LEFT JOIN a b ON b.id = a.k AND b.y', ['a', 'b']],
+      ['a JOIN b ON a.day = b.t::date AND a.id < 9', ['a', 'b']],
+      ['a LEFT JOIN b USING (k, e)', ['a', 'b']],
+      [
+        `a ${join()} (SELECT k, sum(n) AS n FROM b GROUP BY k) g ON g.k = a.id JOIN c ON c.id = g.k OR c.n = g.n`,
+        ['a', 'c'],
+      ],
+    ])
+  }
+
+  #row(): string[] {
+    const number = (digits: number) => ((this.#below(4001) - 2000) / 10 ** digits).toFixed(digits)
+    const time = () => `'${this.#pick(TIMES)}'`
+    const json = `'{"x": ${this.#pick(['1.50', '"a\\"b"', 'null', '[1, {"x": 2}]'])}, "y": {"x": true}}'`
+    return [
+      ...[
+        String(this.#below(8)),
+        String(this.#below(9) - 3),
+        this.#pick(['1', '-7', '4000000000']),
+        number(this.#pick([1, 3])),
+        number(this.#below(7)),
+      ],
+      ...[
+        this.#pick(['0.5', '2.5', '-0.1', '1e9', number(2)]),
+        this.#pick(['0.1', '1234.565', '-3']),
+        this.#pick(TEXTS),
+        this.#pick(TEXTS),
+        this.#pick(['true', 'false']),
+      ],
+      ...[time(), time().replace(/'$/, "+00'"), time(), this.#pick(UUIDS), this.#pick(["'sad'", "'ok'"]), json, "'x'"],
+    ].map((value) => (this.#below(7) === 0 ? 'NULL' : value))
+  }
+
+  #expression(kind: Kind, aliases: readonly string[], depth: number): string {
+    const own = kind.toUpperCase()
+    const forms = [
+      ...FORMS[kind],
+      `coalesce(${own}, ${own})`,
+      `(CASE WHEN BOOL THEN ${own} WHEN BOOL THEN NULL ELSE ${own} END)`,
+    ]
+    return this.#fill(this.#pick(depth > 0 ? forms : LEAVES[kind]), aliases, depth - 1)
+  }
+
+  #fill(form: string, aliases: readonly string[], depth: number): string {
+    return form.replace(PLACEHOLDER, (word) =>
+      word === '$'
+        ? this.#pick(aliases)
+        : word in WORDS
+          ? this.#pick(WORDS[word]!)
+          : this.#expression(word.toLowerCase() as Kind, aliases, this.#below(Math.max(0, depth) + 1)),
+    )
+  }
+
+  #name(items: readonly string[]): string {
+    return items.map((item, index) => `${item} AS x${index}`).join(',\n')
+  }
+
+  #times(count: number, create: () => string): string[] {
+    return Array.from({ length: count }, create)
+  }
+
+  #pick<T>(items: readonly T[]): T {
+    return items[this.#below(items.length)]!
+  }
+
+  #below(count: number): number {
+    this.#state = (Math.imul(this.#state, 1_664_525) + 1_013_904_223) >>> 0
+    return Math.floor((this.#state / 2 ** 32) * count)
+  }
+}

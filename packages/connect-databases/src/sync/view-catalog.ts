@@ -1,0 +1,58 @@
+/** Reads what the planner of a live view has to know about a PostgreSQL database. */
+import { tableKeyOf } from '../postgres/key-columns.ts'
+import { type Connection, queryTexts } from '../sql/database.ts'
+
+/** The name of the locale's column has changed twice, and JSON returns whichever the server has. */
+const FACTS = `SELECT json_build_object('version', current_setting('server_version_num')::int, 'timeZone', current_setting('TimeZone'),
+    'searchPath', current_schemas(false), 'enums', array(SELECT typname FROM pg_type WHERE typtype = 'e'),
+    'encoding', current_setting('server_encoding'), 'database', to_json(d))::text
+  FROM pg_database d WHERE datname = current_database()`
+
+/** A domain has its base type and a varchar is text, as in the events of a sync. */
+const TABLES = `WITH RECURSIVE typed (owner, number, name, type, modifier, collated) AS (
+    SELECT attrelid, attnum, attname, atttypid, atttypmod, attcollation FROM pg_attribute
+    JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
+    WHERE attnum > 0 AND NOT attisdropped AND relkind IN ('r', 'p') AND nspname !~ '^pg_' AND NOT relispartition
+    UNION ALL SELECT owner, number, name, typbasetype, typtypmod, collated FROM typed JOIN pg_type ON oid = type AND typtype = 'd'),
+  described AS (SELECT owner, json_agg(json_strip_nulls(json_build_object('name', name,
+      'type', CASE WHEN typtype = 'e' THEN 'enum' WHEN to_json(l) ->> 'collisdeterministic' = 'false' THEN 'text in a nondeterministic collation'
+        WHEN typname = 'varchar' THEN 'text' ELSE format_type(type, modifier) END,
+      'collation', CASE WHEN collname IN ('C', 'POSIX') THEN 'C' WHEN collname <> 'default' THEN 'other' END)) ORDER BY number) AS list
+    FROM typed JOIN pg_type t ON t.oid = type AND typtype <> 'd' LEFT JOIN pg_collation l ON l.oid = collated GROUP BY owner)
+  SELECT json_strip_nulls(json_build_object('schema', nspname, 'name', relname, 'columns', coalesce(list, '[]'),
+    'key', array(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (k.numbers)),
+    'problem', CASE WHEN relkind IN ('v', 'm') THEN 'it is a view; write its query as a subquery' WHEN relkind = 'f' THEN 'it is a foreign table'
+      WHEN relpersistence <> 'p' THEN 'it is unlogged' WHEN relispartition THEN 'it is a partition; read its table'
+      WHEN relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) THEN 'other tables inherit from it'
+      WHEN row_security_active(c.oid) THEN 'its policies hide rows from the user, but not from the log' END))::text
+  FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace LEFT JOIN described ON owner = c.oid
+  LEFT JOIN LATERAL ${tableKeyOf('c.oid')} k ON true
+  WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname !~ '^pg_' AND nspname <> 'information_schema'`
+
+interface Locale {
+  readonly datcollate: string
+  readonly datctype: string
+  readonly datlocprovider?: 'c' | 'i' | 'b'
+  readonly datlocale?: string | null
+  readonly daticulocale?: string | null
+}
+
+export async function readViewCatalog(connection: Connection) {
+  const { database, encoding, ...facts } = JSON.parse(String(await queryTexts(connection, FACTS)))
+  const tables = (await queryTexts(connection, TABLES)).map(
+    ([json]) => JSON.parse(json!) as { schema: string; name: string },
+  )
+  return { database: { ...facts, ...describeLocale(database, encoding) } as object, tables }
+}
+
+function describeLocale({ datlocprovider: provider = 'c', ...names }: Locale, encoding: string) {
+  const own = names.datlocale ?? names.daticulocale ?? ''
+  const [collate, ctype] = provider === 'c' ? [names.datcollate, names.datctype] : [own, own]
+  const isFull = provider === 'i' || ctype === 'PG_UNICODE_FAST'
+  // Turkish, Azerbaijani, Lithuanian and Greek have rules of their own for some letters.
+  const isUnknown = encoding !== 'UTF8' || /^(tr|az|lt|el)([_.-]|$)/i.test(ctype)
+  return {
+    sortsBytes: encoding === 'UTF8' && (provider === 'b' || (provider === 'c' && /^(C|POSIX)$/.test(collate))),
+    cases: provider !== 'i' && /^(C|POSIX)$/.test(ctype) ? 'ascii' : isUnknown ? 'unknown' : isFull ? 'full' : 'simple',
+  }
+}

@@ -1,0 +1,51 @@
+/** The databases that syncs and views read and write. Their drivers are in a higher layer, which implements this. */
+import type { DeclaredSync } from './declaration.ts'
+
+export type Settings = Readonly<Record<string, string>>
+export type ConnectorPair = Partial<Record<'source' | 'sink', Settings | undefined>>
+
+export interface SyncRequest extends DeclaredSync {
+  readonly name: string
+  /** The tables that its views read, such as `public.orders`. */
+  readonly viewTables: readonly string[]
+  readonly current: ConnectorPair
+  /** Plans only the settings, without trying what the connectors will do. */
+  readonly skipsTrials: boolean
+}
+
+export interface PlannedSync {
+  readonly source: Settings
+  readonly sink: Settings | undefined
+  readonly tables: readonly string[]
+  readonly problems: readonly string[]
+  readonly warnings: readonly string[]
+}
+
+export interface TableName {
+  readonly schema: string
+  readonly name: string
+}
+
+/** Each method throws for a URL or a database that it cannot use, and changes nothing. */
+export interface Databases {
+  planSync(request: SyncRequest): Promise<PlannedSync>
+  /** Returns the settings and tables of a PostgreSQL database, in the form in which the SQL server plans a view. */
+  describeSource(url: string): Promise<{ readonly database: object; readonly tables: readonly TableName[] }>
+  /** `target` names the database without its login. */
+  planViewSink(view: string, url: string): { readonly config: Settings; readonly target: string }
+  inspectViewTarget(
+    view: string,
+    url: string,
+  ): Promise<{ readonly problems: readonly string[]; readonly hasTable: boolean }>
+}
+
+export const viewSinkOf = (view: string) => `view-${view}-sink`
+
+export function isViewSink(name: string, { topics = '' }: Settings): boolean {
+  return topics.startsWith('view.') && name === viewSinkOf(topics.slice('view.'.length))
+}
+
+/** Returns the names of the settings that differ. A worker adds the connector's name. */
+export function listChangedSettings(current: Settings, wanted: Settings): string[] {
+  return Object.keys({ ...current, ...wanted }).filter((name) => name !== 'name' && current[name] !== wanted[name])
+}

@@ -1,0 +1,250 @@
+import { messageOf } from '@ottla/platform'
+import { readTableOffsets, stopConnector } from '../../sync-reads.ts'
+import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Services, type Step } from '../adapter.ts'
+import { listChangedSettings, type Settings, type TableName, viewSinkOf } from '../databases.ts'
+import type { Declaration } from '../declaration.ts'
+import { syncOf } from '../file/declare-sync.ts'
+import { topicNamed } from '../graph.ts'
+import { quoteName } from '../sql-text.ts'
+import { apiOf, validateConnector } from './connectors.ts'
+import { unlessUnknown } from './sql-catalog.ts'
+import { untilRebuilt } from './sql-rebuild.ts'
+import { currentPairOf, requestOf, SAFE_DEFAULTS } from './sync-requests.ts'
+import { awaitReads } from './view-reads.ts'
+
+/** The argument of the server's PREVIEW VIEW and APPLY VIEW. */
+interface Request {
+  readonly name: string
+  readonly sync: string
+  readonly tables: readonly (TableName & { readonly topic: string })[]
+}
+
+interface Preview {
+  readonly tables: readonly TableName[]
+  readonly key: readonly string[]
+  readonly warnings: readonly string[]
+  /** The view's latest query. It has a `phase` until it has taken over. */
+  readonly current?: {
+    readonly id: string
+    readonly isSame: boolean
+    readonly phase?: string
+    readonly problem?: string
+  }
+}
+
+interface PlannedView {
+  readonly request: Request
+  readonly preview: Preview
+  readonly ends: ReadonlyMap<string, number>
+  readonly sink: { readonly current: Settings | undefined; readonly wanted: Settings | undefined }
+  /** Why its copy in the target lacks rows. */
+  readonly copyProblem: string | undefined
+  readonly target: { readonly problems: readonly string[]; readonly hasTable: boolean } | undefined
+}
+
+type ViewState = { readonly tables: readonly string[] } & (
+  | { readonly planned: PlannedView; readonly problem?: undefined }
+  | { readonly problem: string }
+)
+
+export interface ViewsState {
+  /** The query of each view that the server has. */
+  readonly existing: ReadonlyMap<string, string>
+  readonly declared: ReadonlyMap<string, ViewState>
+}
+
+type Work = (PlannedView & { readonly builds: boolean; readonly changesSink: boolean }) | undefined
+
+const labelOf = ({ schema, name }: TableName) => `${schema}.${name}`
+const sqlNameOf = (view: string) => quoteName(view.toUpperCase())
+const inOneLine = (query: string) => query.replace(/\s+/g, ' ')
+
+function toStatement(verb: 'PREVIEW' | 'APPLY', request: Request): string {
+  // The server would take `${` for a variable.
+  const json = JSON.stringify(request).replaceAll('$', '\\u0024').replaceAll("'", "''")
+  return `SET 'defaults'='${SAFE_DEFAULTS}'; ${verb} VIEW ${sqlNameOf(request.name)} '${json}';`
+}
+
+export const views: Adapter<ViewsState, Work> = {
+  kind: 'view',
+  section: 'views',
+  service: 'sql',
+  alsoNeeds: ['connect', 'databases'],
+
+  async read(services, declaration) {
+    type Described = { sourceDescriptions: { view?: { name: string; query: string } }[] }
+    const [{ sourceDescriptions }] = (await services.sql!.execute('DESCRIBE TABLES;')) as [Described]
+    const existing = new Map(sourceDescriptions.flatMap(({ view }) => (view ? [[view.name, view.query] as const] : [])))
+    const declared = new Map<string, ViewState>()
+    for (const name of declaration.views.keys()) {
+      try {
+        const planned = await planView(services, declaration, name)
+        declared.set(name, { planned, tables: planned.preview.tables.map(labelOf) })
+      } catch (error) {
+        declared.set(name, { tables: [], problem: messageOf(error) })
+      }
+    }
+    return { existing, declared }
+  },
+
+  plan(declaration, { existing, declared }, _options, findings) {
+    return [...declared].flatMap(([name, state]): Step<Work>[] => {
+      const { at, query, shown } = declaration.views.get(name)!
+      for (const problem of state.problem === undefined ? (state.planned.target?.problems ?? []) : [state.problem])
+        findings.problem(at, `view ${name}: ${problem}`)
+      if (state.problem !== undefined) return []
+      const { preview, sink, copyProblem, target } = state.planned
+      const { current } = preview
+      const [isNewSink, stop] = [sink.wanted && !sink.current, current?.problem ?? copyProblem]
+      const builds = !current?.isSame || stop !== undefined || isNewSink === true
+      const differences: Difference[] = []
+      const old = existing.get(name)
+      if (old !== undefined && !current?.isSame && old !== query)
+        differences.push({ field: 'query', from: shown === query ? inOneLine(old) : undefined, to: inOneLine(shown) })
+      if (old === undefined) differences.push({ field: 'key', to: preview.key.join(', ') || 'none' })
+      else if (builds)
+        differences.push({ field: 'rows', to: `computed again${stop === undefined ? '' : `, because ${stop}`}` })
+      else if (current.phase !== undefined) differences.push({ field: 'rows', to: 'still being computed' })
+      const changed = listChangedSettings(sink.current ?? {}, sink.wanted ?? {})
+      if (changed.length > 0 && old !== undefined)
+        differences.push({
+          field: 'to',
+          to: sink.wanted && `as declared${sink.current ? ` (${changed.join(', ')})` : ''}`,
+        })
+      if (differences.length === 0) return []
+      if (builds) for (const warning of preview.warnings) findings.warn(at, `view ${name}: ${warning}`)
+      const risks: Risk[] = target?.hasTable
+        ? [{ type: 'data-loss', reason: `the target has a table ${name}, which the view replaces` }]
+        : []
+      const work = { ...state.planned, builds, changesSink: changed.length > 0 }
+      return [{ action: old === undefined ? 'create' : 'update', name, at, differences, risks, work }]
+    })
+  },
+
+  undeclared(declaration, { existing }) {
+    return [...existing.keys()]
+      .filter((name) => !declaration.views.has(name))
+      .map((name) => ({
+        step: deletionOf(name, undefined, 'its lookups fail, and its table in a target is no longer updated'),
+        names: [name],
+      }))
+  },
+
+  uses(declaration, { existing }) {
+    return [...new Set([...existing.keys(), ...declaration.views.keys()])].map((name) => ({
+      name,
+      reads: declaration.views.has(name) ? [{ kind: 'sync', name: syncOf(declaration, name) }] : [],
+      writes: [topicNamed(`view.${name}`)],
+    }))
+  },
+
+  async check(services, steps, context) {
+    for (const { name: view, at, work } of steps) {
+      const [name, wanted] = [viewSinkOf(view), work?.changesSink && work.sink.wanted]
+      if (wanted)
+        await validateConnector(services, { name, at, config: { ...wanted, name } }, { ...context, warn() {} })
+    }
+  },
+
+  async apply(services, steps, report) {
+    // All queries are started first, so that they catch up at the same time.
+    const started: Step<Work>[] = []
+    const start = ({ name, work }: Step<Work>) => (work ? startView(services, name, work) : deleteView(services, name))
+    await inTurn(steps, start, (step, error) =>
+      error === undefined ? started.push(step as Step<Work>) : report(step, error),
+    )
+    await inTurn(started, async ({ name, work }) => work && untilRebuilt(services, name.toUpperCase()), report)
+  },
+
+  describe({ existing }, findings) {
+    if (existing.size > 0) findings.warn(undefined, `the live views are left out: ${[...existing.keys()].join(', ')}`)
+    return {}
+  },
+}
+
+async function planView(services: Services, declaration: Declaration, name: string): Promise<PlannedView> {
+  const { query, key, to } = declaration.views.get(name)!
+  const [databases, connect, sync] = [services.databases!, apiOf(services), syncOf(declaration, name)]
+  const listed = await connect.list(['info'])
+  const pair = currentPairOf(listed, sync)
+  const { database, tables: all } = await databases.describeSource(declaration.syncs.get(sync)!.from)
+  const { source } = await databases.planSync(requestOf(declaration, sync, pair))
+  const offsets = pair.source && (await readTableOffsets(connect, sync))
+  const text = query.toLowerCase()
+  const tables = all.map((table) => ({
+    // The other tables are only names to suggest.
+    ...(text.includes(table.name.toLowerCase().replaceAll('"', '""')) ? table : { ...table, columns: [] }),
+    topic: offsets?.get(labelOf(table))?.topic ?? `sync.${sync}.${labelOf(table)}`.replace(/[^\w.-]/g, '_'),
+  }))
+  const { config: wanted, target } =
+    to === undefined ? { config: undefined, target: undefined } : databases.planViewSink(name, to)
+  const placeholder = source['unavailable.value.placeholder'] ?? '__debezium_unavailable_value'
+  const request = { name, sync, query, key, target, placeholder, database, tables }
+  const response = await unlessUnknown<{ preview: Preview }>(
+    services.sql!.execute(toStatement('PREVIEW', request)),
+    /^Line 1, column \d+: .*(found VIEW|found PREVIEW|defaults)/is,
+  )
+  if (response === undefined) throw new Error('the SQL server does not know live views; upgrade it')
+  const { preview } = response
+  const used = tables.filter((table) => preview.tables.some((one) => labelOf(one) === labelOf(table)))
+  const current = listed[viewSinkOf(name)]?.info.config
+  const isMoved =
+    wanted !== undefined && wanted['connection.url']!.split('?')[0] !== current?.['connection.url']?.split('?')[0]
+  const isChanged = to !== undefined && listChangedSettings(current ?? {}, wanted!).length > 0
+  const inspected = isChanged ? await databases.inspectViewTarget(name, to) : undefined
+  const gaps =
+    current && wanted
+      ? [...(await connect.stoppedTables(viewSinkOf(name))), ...(await connect.gaps(viewSinkOf(name)))]
+      : []
+  const lost = gaps.find(({ code, isCertain }) => isCertain && code !== 'TABLE_BLOCKED' && code !== 'TYPE_REPLACED')
+  return {
+    request: { ...request, tables: used },
+    preview,
+    ends: await readEnds(
+      services,
+      used.map(({ topic }) => topic),
+    ),
+    sink: { current, wanted },
+    copyProblem: lost && `its copy lacks rows: ${lost.message}`,
+    target: inspected && { ...inspected, hasTable: inspected.hasTable && isMoved },
+  }
+}
+
+async function readEnds({ client: { admin } }: Services, topics: readonly string[]): Promise<Map<string, number>> {
+  const existing = (await admin.topics.list()).filter(({ name }) => topics.includes(name))
+  const ends = await admin.partitions.offsetsAt(
+    existing.map(({ name }) => ({ topic: name, partition: 0 })),
+    'latest',
+  )
+  return new Map(existing.map(({ name }, index) => [name, ends[index]!]))
+}
+
+async function startView(
+  services: Services,
+  name: string,
+  { request, preview: { current }, ends, sink, builds, changesSink }: NonNullable<Work>,
+): Promise<void> {
+  const [sql, connect, connector] = [services.sql!, apiOf(services), viewSinkOf(name)]
+  if (builds) {
+    if (current?.phase === 'building' || current?.phase === 'draining') await sql.execute(`TERMINATE ${current.id};`)
+    else if (current?.phase !== undefined) await untilRebuilt(services, name.toUpperCase())
+    const reads = await awaitReads(services, request.sync, request.tables.map(labelOf), ends)
+    const tables = request.tables.map((one) => ({ ...one, ...reads.get(labelOf(one))! }))
+    await sql.execute(toStatement('APPLY', { ...request, tables }))
+  }
+  // The sink follows the topic's creation, so that its consumer does not create that with other settings.
+  if (changesSink && sink.wanted === undefined) await connect.delete(connector)
+  else if (changesSink)
+    await (sink.current ? connect.configure(connector, sink.wanted!) : connect.create(connector, sink.wanted!))
+}
+
+/** A later view of this name has a new topic, so the sink's offsets go too. */
+async function deleteView(services: Services, name: string): Promise<void> {
+  const [connect, connector] = [apiOf(services), viewSinkOf(name)]
+  if (services.connect !== undefined && (await connect.names()).includes(connector)) {
+    await stopConnector(connect, services.client.clock, connector)
+    await connect.resetOffsets(connector)
+    await connect.delete(connector)
+  }
+  await services.sql!.execute(`DROP TABLE ${sqlNameOf(name)};`)
+}

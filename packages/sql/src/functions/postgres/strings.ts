@@ -1,0 +1,138 @@
+import { EvaluationError } from '../../types/evaluation-error.ts'
+import type { Int64 } from '../../types/integer-math.ts'
+import { lenient, scalar, strict } from '../definition.ts'
+import { checkLength } from '../work-limit.ts'
+
+type Cases = 'ascii' | 'simple' | 'full'
+
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g
+
+function toLower(text: string, cases: Cases): string {
+  if (cases === 'full') return text.toLowerCase()
+  return text.replace(
+    cases === 'ascii' ? /[A-Z]/g : /\p{Changes_When_Lowercased}/gu,
+    (one) => [...one.toLowerCase()][0]!,
+  )
+}
+
+function toUpper(text: string, cases: Cases): string {
+  if (cases === 'full') return text.toUpperCase()
+  return text.replace(cases === 'ascii' ? /[a-z]/g : /\p{Changes_When_Uppercased}/gu, (one) => {
+    const [upper, ...more] = one.toUpperCase()
+    if (more.length === 0) return upper!
+    // Of the letters that become several, only the Greek ones with an iota below have a capital of their own.
+    const step = /[ᾀ-ᾇᾐ-ᾗᾠ-ᾧ]/.test(one) ? 8 : /[ᾳῃῳ]/.test(one) ? 9 : 0
+    return String.fromCodePoint(one.codePointAt(0)! + step)
+  })
+}
+
+function substring(text: string, from: Int64, count?: Int64): string {
+  if (count !== undefined && count < 0) throw new EvaluationError('The length of a substring is negative.')
+  const start = Number(from) - 1
+  return [...text]
+    .slice(Math.max(0, start), count === undefined ? undefined : Math.max(0, start + Number(count)))
+    .join('')
+}
+
+function trim(text: string, characters: string, side: 'b' | 'l' | 'r'): string {
+  const [all, removed] = [[...text], new Set(characters)]
+  const isKept = (one: string) => !removed.has(one)
+  if (!all.some(isKept)) return ''
+  return all
+    .slice(side === 'r' ? 0 : all.findIndex(isKept), side === 'l' ? undefined : all.findLastIndex(isKept) + 1)
+    .join('')
+}
+
+function splitPart(text: string, separator: string, number: Int64): string {
+  if (number === 0) throw new EvaluationError('The position of split_part is zero.')
+  return (separator === '' ? [text] : text.split(separator)).at(Number(number) - (number > 0 ? 1 : 0)) ?? ''
+}
+
+function join(separator: string | null, ...parts: (string | null)[]): string | null {
+  const joined = separator === null ? null : parts.filter((part) => part !== null).join(separator)
+  checkLength(joined?.length ?? 0)
+  return joined
+}
+
+/** Returns a property as the source has written it, so that its numbers and objects keep PostgreSQL's spelling. */
+function findProperty(json: string, wanted: string): string | null {
+  if (!json.trimStart().startsWith('{')) return null
+  let [depth, previous, start] = [0, '', -1]
+  let found: string | null = null
+  for (const { 0: token, index } of json.matchAll(JSON_TOKEN)) {
+    if (depth === 1 && token === ':') start = JSON.parse(previous) === wanted ? index + 1 : -1
+    // Of two equal names, the last counts.
+    else if (depth === 1 && start >= 0 && (token === ',' || token === '}')) found = json.slice(start, index).trim()
+    if (token === '{' || token === '[') depth++
+    else if (token === '}' || token === ']') depth--
+    previous = token
+  }
+  return found
+}
+
+export const POSTGRES_STRING_FUNCTIONS = [
+  scalar('LOWER', 'Converts to lower case.', strict('text STRING, cases STRING', 'STRING', toLower)),
+  scalar('UPPER', 'Converts to upper case.', strict('text STRING, cases STRING', 'STRING', toUpper)),
+  scalar('SUBSTRING', 'Returns a part.', strict('text STRING, start BIGINT, count BIGINT?', 'STRING', substring)),
+  scalar(
+    'TRIM',
+    'Removes characters at the ends.',
+    strict('text STRING, characters STRING, side STRING', 'STRING', trim),
+  ),
+  scalar('SPLIT_PART', 'Returns a field.', strict('text STRING, separator STRING, number BIGINT', 'STRING', splitPart)),
+  scalar('JOIN', 'Joins the strings that are not null.', lenient('separator STRING, parts STRING...', 'STRING', join)),
+  scalar(
+    'LENGTH',
+    'Counts the characters.',
+    strict('text STRING', 'BIGINT', (text: string) => [...text].length),
+  ),
+  scalar(
+    'LEFT',
+    'Returns the first characters, or all but the last ones.',
+    strict('text STRING, count BIGINT', 'STRING', (text: string, count: Int64) =>
+      [...text].slice(0, Number(count)).join(''),
+    ),
+  ),
+  scalar(
+    'RIGHT',
+    'Returns the last characters, or all but the first ones.',
+    strict('text STRING, count BIGINT', 'STRING', (text: string, count: Int64) =>
+      count === 0 ? '' : [...text].slice(-Number(count)).join(''),
+    ),
+  ),
+  scalar(
+    'STRPOS',
+    'Returns the position of a part, or 0.',
+    strict('text STRING, part STRING', 'BIGINT', (text: string, part: string) =>
+      text.includes(part) ? [...text.slice(0, text.indexOf(part))].length + 1 : 0,
+    ),
+  ),
+  scalar(
+    'REPLACE',
+    'Replaces each occurrence of a part.',
+    strict(
+      'text STRING, part STRING, replacement STRING',
+      'STRING',
+      (text: string, part: string, replacement: string) =>
+        part === '' ? text : join(replacement, ...text.split(part)),
+    ),
+  ),
+  scalar(
+    'TO_SORTABLE',
+    'Returns a string with one character for each byte, because the engine sorts by UTF-16.',
+    strict('text STRING', 'STRING', (text: string) => Buffer.from(text).toString('latin1')),
+  ),
+  scalar(
+    'FROM_SORTABLE',
+    'Reverses TO_SORTABLE.',
+    strict('text STRING', 'STRING', (text: string) => Buffer.from(text, 'latin1').toString()),
+  ),
+  scalar('JSON_PROPERTY', 'Returns a property as JSON.', strict('json STRING, name STRING', 'STRING', findProperty)),
+  scalar(
+    'JSON_TEXT',
+    'Returns a JSON string without its quotes, null for null, and any other value as it is.',
+    strict('json STRING', 'STRING', (json: string) =>
+      json === 'null' || json.startsWith('"') ? JSON.parse(json) : json,
+    ),
+  ),
+]

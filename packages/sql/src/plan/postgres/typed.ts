@@ -1,0 +1,240 @@
+/** Expressions of the engine with their types in PostgreSQL, and the conversions between those types. */
+import { TimeZone } from '@ottla/java-compat/time-zone'
+import type { DatabaseFacts } from '../../catalog/live-view.ts'
+import { SqlError } from '../../errors.ts'
+import { POSTGRES_PREFIX } from '../../functions/postgres/index.ts'
+import { parseInteger, parseNumeric } from '../../functions/postgres/numbers.ts'
+import { convertTime } from '../../functions/postgres/times.ts'
+import { callOf, type Expression, integerOf, stringOf } from '../../syntax/expression.ts'
+import { rejectDifference } from '../../syntax/postgres/differences.ts'
+import { EvaluationError } from '../../types/evaluation-error.ts'
+import { microsOf, parseIsoTime, timeOf } from '../../types/postgres-time.ts'
+import {
+  FREE_SCALE,
+  formatPostgresType,
+  isTimeKind,
+  type NumericType,
+  numericOf,
+  type PostgresType,
+  SCALE_MAX,
+  storedTypeOf,
+  type TimeKind,
+} from '../../types/postgres-type.ts'
+import { BIGINT, DOUBLE, STRING } from '../../types/sql-type.ts'
+import { choose, compare, NULL, plainCast } from '../flink/casts.ts'
+
+export interface Typed {
+  readonly node: Expression
+  readonly type: PostgresType
+}
+
+/** The state that is shared while the expressions of one view are translated. */
+export interface Translation {
+  readonly database: DatabaseFacts
+  readonly warnings: SqlError[]
+  pinsIntegers: boolean
+}
+
+export const TEXT: PostgresType = { kind: 'text' }
+export const BOOL: PostgresType = { kind: 'boolean' }
+export const INT4: PostgresType = { kind: 'integer' }
+export const INT8: PostgresType = { kind: 'integer', isWide: true }
+export const FLOAT8: PostgresType = { kind: 'double' }
+
+const NUMBER_KINDS = ['integer', 'numeric', 'real', 'double']
+const TIME_KINDS = ['date', 'timestamp', 'timestamptz']
+
+export const postgres = (name: string, ...operands: Expression[]) => callOf(POSTGRES_PREFIX + name, ...operands)
+export const bigintOf = (value: number | bigint) =>
+  plainCast({ kind: 'number', form: 'integer', text: String(value) }, BIGINT)
+export const isNumber = ({ kind }: PostgresType) => NUMBER_KINDS.includes(kind)
+export const not = (operand: Expression): Expression => ({ kind: 'not', operand, isStandard: true })
+
+export function zeroOf(type: NumericType): Expression {
+  if (type.scale <= SCALE_MAX) return plainCast(integerOf(0), storedTypeOf(type))
+  throw rejectDifference('other', undefined, `A number with more than ${SCALE_MAX} decimal places`)
+}
+
+export function numericLiteral(text: string): Typed {
+  const value = asLiteral(() => parseNumeric(text))
+  const type = numericOf(value.scale)
+  return { node: postgres('TO_NUMERIC', zeroOf(type), stringOf(String(value))), type }
+}
+
+function asLiteral<T>(read: () => T): T {
+  try {
+    return read()
+  } catch (error) {
+    throw error instanceof EvaluationError ? new SqlError('invalid-literal', error.message) : error
+  }
+}
+
+/** Returns a zone's name if both PostgreSQL and the engine read it alike. PostgreSQL reverses the sign of `UTC+2`. */
+export function checkZone(name: string): string {
+  if (/^(etc\/)?(utc|gmt|uct|zulu)$/i.test(name)) return 'UTC'
+  const known = /^[a-z]+\/[a-z_/-]+$/i.test(name) ? findZone(name) : undefined
+  if (known === undefined) throw rejectDifference('other', undefined, `The time zone ${name}`)
+  return known
+}
+
+function findZone(name: string): string | undefined {
+  try {
+    return new Intl.DateTimeFormat('en', { timeZone: name }).resolvedOptions().timeZone
+  } catch (error) {
+    if (error instanceof RangeError) return undefined
+    throw error
+  }
+}
+
+/** `zone` is checked only if the conversion depends on it. */
+export function toTime({ node, type }: Typed, kind: TimeKind, zone: string): Typed {
+  if (type.kind === kind) return { node, type }
+  const id = type.kind === 'timestamptz' || kind === 'timestamptz' ? checkZone(zone) : 'UTC'
+  return { node: postgres('CONVERT_TIME', node, stringOf(kind), stringOf(id)), type: { kind } }
+}
+
+/** Gives a string literal or NULL a type. */
+function readLiteral({ node }: Typed, type: PostgresType, { database }: Translation): Typed {
+  if (node.kind !== 'string') return { node: plainCast(NULL, storedTypeOf(type)), type }
+  const text = node.value
+  const { kind } = type
+  if (kind === 'numeric') return numericLiteral(text)
+  if (kind === 'integer') return { node: bigintOf(asLiteral(() => parseInteger(text))), type }
+  if (kind === 'double') return { node: plainCast(numericLiteral(text).node, DOUBLE), type }
+  if (kind === 'text' || kind === 'enum') return { node, type }
+  if (kind === 'boolean' && /^(t|true|f|false)$/i.test(text))
+    return { node: { kind: 'boolean', value: /^t/i.test(text) }, type }
+  if (kind === 'uuid' && /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text))
+    return { node: stringOf(text.toLowerCase()), type }
+  if (!isTimeKind(kind)) throw rejectDifference('other', node.position, `This literal of ${formatPostgresType(type)}`)
+  if (/^(now|today|tomorrow|yesterday)$/i.test(text.trim()))
+    throw rejectDifference('volatile', node.position, `'${text}'`)
+  const time = asLiteral(() => {
+    const { local, offsetMicros } = parseIsoTime(text)
+    if (kind !== 'timestamptz') return convertTime(local, kind, TimeZone.utc)
+    if (offsetMicros !== undefined) return timeOf(microsOf(local) - offsetMicros, kind)
+    return convertTime(local, kind, TimeZone.of(checkZone(database.timeZone)))
+  })
+  return { node: stringOf(time), type }
+}
+
+/** Converts an integer or a literal to a numeric of its own scale. */
+export function toNumeric(value: Typed, translation: Translation): Typed & { readonly type: NumericType } {
+  const { node, type } = value.type.kind === 'numeric' ? value : coerce(value, numericOf(0), translation, true)
+  return { node, type: type as NumericType }
+}
+
+/** Applies one of PostgreSQL's implicit conversions. With `keepsScale`, a literal that becomes a numeric has its own. */
+export function coerce(given: Typed, to: PostgresType, translation: Translation, keepsScale = false): Typed {
+  const value = given.type.kind === 'unknown' ? readLiteral(given, to, translation) : given
+  const { node, type: from } = value
+  if (from.kind === 'numeric' && to.kind === 'numeric' && (keepsScale || from.scale === to.scale))
+    return { node, type: keepsScale ? from : to }
+  if (from.kind === to.kind && to.kind !== 'numeric') return { node, type: from }
+  if (isNumber(from) && to.kind !== 'real' && NUMBER_KINDS.indexOf(from.kind) <= NUMBER_KINDS.indexOf(to.kind))
+    return { node: plainCast(node, storedTypeOf(to)), type: to }
+  if (isTimeKind(from.kind) && isTimeKind(to.kind) && TIME_KINDS.indexOf(from.kind) < TIME_KINDS.indexOf(to.kind))
+    return toTime(value, to.kind, translation.database.timeZone)
+  throw rejectDifference('other', node.position, `Using ${formatPostgresType(from)} as ${formatPostgresType(to)}`)
+}
+
+/** Converts values to the type that CASE, COALESCE, UNION or a comparison chooses for them. */
+export function unify(given: readonly Typed[], translation: Translation, isOperator = false): Typed[] {
+  const known = given.map(({ type }) => type).filter(({ kind }) => kind !== 'unknown')
+  const rankOf = ({ kind }: PostgresType) => Math.max(NUMBER_KINDS.indexOf(kind), TIME_KINDS.indexOf(kind))
+  let type = known.reduce((a, b) => (rankOf(b) > rankOf(a) ? b : a), known[0] ?? TEXT)
+  // An operator compares a real with any other number as a double.
+  if (type.kind === 'real' && isOperator && known.some(({ kind }) => kind !== 'real')) type = FLOAT8
+  const values = given.map((value) =>
+    type.kind === 'numeric' && value.node.kind !== 'null' ? toNumeric(value, translation) : value,
+  )
+  if (type.kind === 'numeric') {
+    const numerics = values.flatMap((value) => (value.type.kind === 'numeric' ? value.type : []))
+    const least = numerics.reduce((min, { minScale = -1 }) => Math.min(min, minScale), SCALE_MAX)
+    type = {
+      kind: 'numeric',
+      scale: numerics.reduce((max, { scale }) => Math.max(max, scale), 0),
+      minScale: least < 0 ? undefined : least,
+    }
+  } else if (type.kind === 'integer') type = widerInteger(known)
+  else if (type.kind === 'text') type = textOf(known)
+  else if (type.kind === 'opaque' && known.some((one) => formatPostgresType(one) !== formatPostgresType(type)))
+    throw rejectDifference('other', undefined, `Mixing ${known.map(formatPostgresType).join(' and ')}`)
+  return values.map((value) => ({ node: coerce(value, type, translation).node, type }))
+}
+
+export function widerInteger(types: readonly PostgresType[]): PostgresType {
+  const has = (flag: 'isWide' | 'isSum') => types.some((type) => type.kind === 'integer' && type[flag])
+  return { kind: 'integer', isWide: has('isWide'), isSum: has('isSum') }
+}
+
+/** Returns the type of a string that is made from others, which pass their collation on. */
+export function textOf(types: readonly PostgresType[]): PostgresType {
+  const collations = types.flatMap((type) => (type.kind === 'text' && type.collation) || [])
+  return { kind: 'text', collation: collations.includes('other') ? 'other' : collations[0] }
+}
+
+export function round(value: Typed, places: number, rounding: string, translation: Translation): Typed {
+  const type = numericOf(Math.max(0, places))
+  const { node } = toNumeric(value, translation)
+  return { node: postgres('ROUND', zeroOf(type), node, integerOf(places), stringOf(rounding)), type }
+}
+
+function castToText(value: Typed, translation: Translation): Typed {
+  const { node, type } = value
+  if (type.kind === 'text' || type.kind === 'unknown') return coerce(value, TEXT, translation)
+  const isPlain =
+    ['uuid', 'enum', 'date'].includes(type.kind) || (type.kind === 'opaque' && /json|citext/.test(type.name))
+  if (isPlain) return { node, type: TEXT }
+  if (type.kind === 'integer' || type.kind === 'boolean' || (type.kind === 'numeric' && type.minScale === type.scale))
+    return { node: plainCast(node, STRING), type: TEXT }
+  if (type.kind === 'opaque' && type.name.startsWith('character'))
+    return { node: postgres('TRIM', node, stringOf(' '), stringOf('r')), type: TEXT }
+  throw rejectDifference('other', node.position, `Casting this ${formatPostgresType(type)} to text`)
+}
+
+/** Applies an explicit cast. */
+export function cast(value: Typed, to: PostgresType, translation: Translation): Typed {
+  const { node, type: from } = value
+  if (to.kind === 'text') return castToText(value, translation)
+  if (to.kind === 'numeric') {
+    const free: NumericType = { kind: 'numeric', scale: FREE_SCALE }
+    const digits = from.kind === 'double' ? [integerOf(15)] : from.kind === 'real' ? [integerOf(6)] : []
+    const exact =
+      digits.length > 0 || from.kind === 'text'
+        ? { node: postgres('TO_NUMERIC', zeroOf(free), node, ...digits), type: free }
+        : toNumeric(value, translation)
+    return to.minScale === undefined ? exact : round(exact, to.scale, 'half-up', translation)
+  }
+  if (to.kind === 'integer') {
+    if (from.kind === 'boolean') return { node: choose(node, bigintOf(1), choose(not(node), bigintOf(0))), type: to }
+    if (['numeric', 'double', 'real', 'text'].includes(from.kind))
+      return { node: postgres('TO_INTEGER', node), type: to }
+    return { node: coerce(value, to, translation).node, type: to }
+  }
+  if (to.kind === 'boolean' && from.kind === 'integer') return { node: compare(node, '<>', bigintOf(0)), type: to }
+  if (isTimeKind(from.kind) && isTimeKind(to.kind)) return toTime(value, to.kind, translation.database.timeZone)
+  if (to.kind === 'opaque' && formatPostgresType(from) !== to.name)
+    throw rejectDifference('other', node.position, `Casting ${formatPostgresType(from)} to ${to.name}`)
+  return coerce(value, to, translation)
+}
+
+/** Returns an expression that the engine sorts as PostgreSQL sorts the value. */
+export function toSortable({ node, type }: Typed, { database }: Translation): Expression {
+  if (type.kind === 'text' && (type.collation === 'C' || (type.collation === undefined && database.sortsBytes)))
+    return postgres('TO_SORTABLE', node)
+  if (type.kind === 'text' || type.kind === 'enum') throw rejectDifference('collation', undefined)
+  if (type.kind === 'boolean' || type.kind === 'opaque')
+    throw rejectDifference('other', undefined, `The order of ${formatPostgresType(type)} values`)
+  return node
+}
+
+export function fromSortable(node: Expression, type: PostgresType): Typed {
+  return { node: type.kind === 'text' ? postgres('FROM_SORTABLE', node) : node, type }
+}
+
+/** Throws unless two values of the type are equal exactly if the engine's values are. */
+export function requireEquality({ node, type }: Typed): Expression {
+  if (type.kind !== 'opaque') return node
+  throw rejectDifference('other', node.position, `Comparing or grouping ${type.name} values`)
+}

@@ -1,0 +1,178 @@
+import { callOf, type Expression, stringOf } from '../expression.ts'
+import { FlinkExpressions } from '../flink/parse-expression.ts'
+import type { FlinkTokens } from '../flink/tokens.ts'
+import { ExpressionParser } from '../parse-expression.ts'
+import { rejectDifference } from './differences.ts'
+
+/** The token of `->`, which the shared grammar would take for the field of a struct. */
+export const JSON_ARROW = '->json'
+
+const VOLATILE = /^(CURRENT_(TIMESTAMP|DATE|TIME|USER|ROLE|SCHEMA)|LOCALTIME(STAMP)?|SESSION_USER)$/
+const OTHER_OPERATORS = ['~', '~*', '!~', '!~*', '#>', '#>>', '@>', '<@', '&&', '^', '?', '&', '|']
+const TYPED_LITERALS = ['DATE', 'TIMESTAMP', 'TIMESTAMPTZ', 'INTERVAL']
+
+const TYPE_ALIASES = new Map([
+  ...['int', 'int4'].map((name) => [name, 'integer'] as const),
+  ...['float', 'float8', 'double'].map((name) => [name, 'double precision'] as const),
+  ['int2', 'smallint'],
+  ['int8', 'bigint'],
+  ['decimal', 'numeric'],
+  ['float4', 'real'],
+  ['bool', 'boolean'],
+  ['char', 'character'],
+  ['timestamp', 'timestamp without time zone'],
+  ['timestamptz', 'timestamp with time zone'],
+])
+
+/**
+ * Parses PostgreSQL's expressions. A function is a call with its name in lower case. Every other form is a call with a
+ * name in upper case or a symbol, such as `::` with the name of the type as its second argument.
+ */
+export class PostgresExpressions extends FlinkExpressions {
+  readonly #tokens: FlinkTokens
+  readonly #parser: ExpressionParser
+
+  constructor(tokens: FlinkTokens) {
+    super(tokens)
+    this.#tokens = tokens
+    this.#parser = new ExpressionParser(tokens, () => undefined, this)
+  }
+
+  override primary(): Expression | undefined {
+    const { position } = this.#tokens
+    const node = this.#primary()
+    return node && { ...node, position }
+  }
+
+  override predicate(operand: Expression): Expression | undefined {
+    const tokens = this.#tokens
+    const { position } = tokens
+    const not = (node: Expression): Expression => ({ kind: 'not', operand: node, position })
+    if (tokens.accept('ISNULL')) return { kind: 'isNull', operand, position }
+    if (tokens.accept('NOTNULL')) return not({ kind: 'isNull', operand, position })
+    if (tokens.accept('=', 'ANY', '(')) return { ...callOf('ANY', operand, this.#closed(this.expression())), position }
+    if (tokens.accept('<>', 'ALL', '(') || tokens.accept('!=', 'ALL', '('))
+      return not({ ...callOf('ANY', operand, this.#closed(this.expression())), position })
+    const operator = tokens.accept('NOT', 'ILIKE') ? '!~~*' : tokens.acceptOne('ILIKE', '~~*', '!~~*', '~~', '!~~')
+    if (operator === undefined) return super.predicate(operand)
+    const pattern = this.#parser.value()
+    const match: Expression = operator.endsWith('~')
+      ? { kind: 'like', operand, pattern, position }
+      : { ...callOf('ILIKE', operand, pattern), position }
+    return operator.startsWith('!') ? not(match) : match
+  }
+
+  override postfix(base: Expression): Expression | undefined {
+    const tokens = this.#tokens
+    const { position } = tokens
+    const after = (name: string, text: string) => ({ ...callOf(name, base, stringOf(text)), position })
+    if (tokens.accept('::')) return after('::', this.#type())
+    if (tokens.accept('AT', 'TIME', 'ZONE')) return after('AT TIME ZONE', this.#text('a time zone'))
+    if (tokens.accept('COLLATE')) return after('COLLATE', tokens.name('a collation'))
+    if (tokens.accept('->>')) return after('->>', this.#text('the name of a property'))
+    if (tokens.accept(JSON_ARROW)) return after('->', this.#text('the name of a property'))
+    const other = OTHER_OPERATORS.find((symbol) => tokens.isAt(symbol))
+    if (other !== undefined) throw rejectDifference('other', position, `The operator ${other}`)
+    return undefined
+  }
+
+  #primary(): Expression | undefined {
+    const tokens = this.#tokens
+    const { position, kind, value } = tokens.peek()
+    if (kind === 'word' && ['EXISTS', 'SELECT', 'WITH'].includes(value)) throw rejectDifference('subquery', position)
+    if (tokens.isAt('ON')) throw rejectDifference('limit', position, 'DISTINCT ON')
+    if (kind === 'word' && VOLATILE.test(value)) throw rejectDifference('volatile', position, value)
+    if (kind === 'word' && TYPED_LITERALS.includes(value) && tokens.peek(1).kind === 'string') {
+      const type = this.#type()
+      const text = tokens.next().value
+      const unit =
+        type === 'interval' ? tokens.acceptOne('YEAR', 'MONTH', 'DAY', 'HOUR', 'MINUTE', 'SECOND') : undefined
+      return callOf('::', stringOf(unit ? `${text} ${unit}` : text), stringOf(type))
+    }
+    if (tokens.accept('CAST', '(')) {
+      const operand = this.expression()
+      tokens.expect('AS')
+      return this.#closed(callOf('::', operand, stringOf(this.#type())))
+    }
+    const isName = tokens.isAtName() || (tokens.isAt('(', 1) && (tokens.isAt('LEFT') || tokens.isAt('RIGHT')))
+    if (!isName || (tokens.isAt('ARRAY') && tokens.isAt('[', 1))) return undefined
+    const parts = [tokens.anyName('a column')]
+    while (tokens.accept('.')) parts.push(tokens.anyName('a column name'))
+    if (tokens.accept('('))
+      return this.#call(
+        parts
+          .join('.')
+          .toLowerCase()
+          .replace(/^pg_catalog\./, ''),
+      )
+    return { kind: 'column', source: parts.at(-2), name: parts.at(-1)! }
+  }
+
+  #call(name: string): Expression {
+    const tokens = this.#tokens
+    const { position } = tokens
+    if (/_agg$/.test(name)) throw rejectDifference('collectingAggregate', position, `The aggregate ${name}`)
+    const isDistinct = tokens.acceptOne('DISTINCT', 'ALL') === 'DISTINCT'
+    const call = this.#keywordCall(name) ?? callOf(name, ...this.#arguments())
+    const filter = tokens.accept('FILTER', '(', 'WHERE') ? this.#closed(this.expression()) : undefined
+    if (tokens.isAt('OVER')) throw rejectDifference('window', position, `${name}(...) OVER`)
+    if (tokens.isAt('WITHIN')) throw rejectDifference('collectingAggregate', position, `The aggregate ${name}`)
+    return { ...call, isDistinct, ...(filter && { filter }) }
+  }
+
+  #arguments(): Expression[] {
+    return this.#tokens.accept('*', ')') ? [] : this.#tokens.listUntil(')', () => this.expression())
+  }
+
+  #keywordCall(name: string): ReturnType<typeof callOf> | undefined {
+    const tokens = this.#tokens
+    const after = (...keywords: string[]) =>
+      this.#closed(keywords.flatMap((keyword) => (tokens.acceptOne(keyword, ',') ? [this.#parser.value()] : [])))
+    switch (name) {
+      case 'extract':
+        return callOf(name, stringOf(tokens.next().value), ...after('FROM'))
+      case 'substring':
+        return callOf(name, this.#parser.value(), ...after('FROM', 'FOR'))
+      case 'position':
+        return callOf(name, this.#parser.value(), ...after('IN'))
+      case 'trim': {
+        const side = { BOTH: 'b', LEADING: 'l', TRAILING: 'r' }[
+          tokens.acceptOne('BOTH', 'LEADING', 'TRAILING') ?? 'BOTH'
+        ]
+        if (tokens.accept('FROM')) return callOf(`${side}trim`, ...this.#arguments())
+        const first = this.#parser.value()
+        if (!tokens.accept('FROM')) return callOf(`${side}trim`, first, ...after(','))
+        return this.#closed(callOf(`${side}trim`, this.#parser.value(), first))
+      }
+      default:
+        return undefined
+    }
+  }
+
+  /** Reads a string literal. pg_dump adds its type. */
+  #text(what: string): string {
+    const text = this.#tokens.string(what)
+    if (this.#tokens.accept('::')) this.#tokens.expect('TEXT')
+    return text
+  }
+
+  /** Returns the name of a type as `format_type` writes it, except that `varchar` stays short. */
+  #type(): string {
+    const tokens = this.#tokens
+    let name = tokens.anyName('a type')
+    while (tokens.accept('.')) name = tokens.anyName('a type')
+    if (name === 'double') tokens.expect('PRECISION')
+    if (tokens.accept('VARYING')) name = 'varchar'
+    const sizes = tokens.accept('(') ? tokens.listUntil(')', () => tokens.integer('a size')) : []
+    if (tokens.accept('WITH', 'TIME', 'ZONE')) name += 'tz'
+    else tokens.accept('WITHOUT', 'TIME', 'ZONE')
+    name = TYPE_ALIASES.get(name) ?? name
+    if (name === 'numeric' && sizes.length === 1) sizes.push(0)
+    return `${name}${sizes.length > 0 ? `(${sizes})` : ''}${tokens.accept('[', ']') ? '[]' : ''}`
+  }
+
+  #closed<T>(node: T): T {
+    this.#tokens.expect(')')
+    return node
+  }
+}
