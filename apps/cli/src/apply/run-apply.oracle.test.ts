@@ -24,7 +24,11 @@ test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
     const write = (count: number) =>
       site.postgres.sql('oracle', Array.from({ length: count }, () => random.change()).join(';'))
     await write(80)
-    const queries = [random.everyForm(), ...Array.from({ length: VIEW_COUNT }, () => random.query())]
+    const queries = [
+      random.everyForm(),
+      ...Array.from({ length: VIEW_COUNT }, () => random.query()),
+      ...random.subqueries(),
+    ]
     await site.apply({
       syncs: { oracle: { from } },
       views: Object.fromEntries(queries.map((query, index) => [`v${index}`, { query, to }])),

@@ -229,6 +229,16 @@ const AGGREGATES = [
   ],
 ]
 
+/** These are over the table `a`, and their placeholders over `b`. */
+const SUBQUERIES = [
+  `SELECT id, (SELECT count(*) FROM b WHERE k = a.id) AS x, (SELECT avg(NUM) + count(DISTINCT INT) FROM b WHERE a.k = b.k AND a.y AND id > 3) AS y,
+    (SELECT coalesce(TEXT, 'none') FROM b WHERE b.id = a.k + 1) AS z, EXISTS (SELECT * FROM b WHERE b.e = a.e AND b.k = a.i LIMIT 1) FROM a`,
+  `SELECT id, n - (SELECT max(NUM) FROM b) AS x, (SELECT count(*) FROM b WHERE false) FROM a
+    WHERE NOT EXISTS (SELECT 1 FROM b WHERE b.k = a.id AND BOOL) AND EXISTS (SELECT 1 FROM c WHERE y)`,
+  `SELECT a.k, count(*), (SELECT sum(INT) FROM b WHERE b.k = a.k) FROM a
+    WHERE a.i IN (SELECT b.k FROM b WHERE EXISTS (SELECT 1 FROM c WHERE c.id = b.i)) OR a.k IN (SELECT k FROM c GROUP BY k HAVING count(*) > 1) GROUP BY a.k`,
+]
+
 const WORDS: Readonly<Record<string, readonly string[]>> = {
   SMALL: ['0', '1', '2', '(-1)', '9'],
   FIELD: ['year', 'isoyear', 'quarter', 'month', 'week', 'day', 'doy', 'dow', 'hour', 'minute'],
@@ -249,6 +259,10 @@ export class RandomViews {
   everyForm(): string {
     const items = Object.values(FORMS).flatMap((forms) => forms.map((form) => this.#fill(form, ['a'], 0)))
     return `SELECT a.id, ${this.#name(items)} FROM a`
+  }
+
+  subqueries(): string[] {
+    return SUBQUERIES.map((query) => this.#fill(query, ['b'], 0))
   }
 
   query(): string {

@@ -2,6 +2,7 @@
 import { SqlError } from '../../errors.ts'
 import { callOf, type Expression, type ExpressionOf, findParts, stringOf } from '../../syntax/expression.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
+import { isSubquery, type Subquery } from '../../syntax/postgres/parse-expression.ts'
 import { formatPostgresType, isTimeKind, parsePostgresType } from '../../types/postgres-type.ts'
 import type { Call } from '../calls.ts'
 import { addInterval, applyOperator, findInterval } from './arithmetic.ts'
@@ -30,6 +31,7 @@ export class ExpressionTranslator {
   readonly #resolve: (column: ExpressionOf<'column'>) => Typed
   readonly #translation: Translation
   readonly #countNodes: (node: Expression) => void
+  readonly #translateSubquery: (node: Subquery) => Typed
   /** How many CASE expressions enclose the current one. Each may guard a division. */
   #caseDepth = 0
 
@@ -37,7 +39,9 @@ export class ExpressionTranslator {
     resolve: (column: ExpressionOf<'column'>) => Typed,
     translation: Translation,
     countNodes: (node: Expression) => void,
+    translateSubquery: (node: Subquery) => Typed,
   ) {
+    this.#translateSubquery = translateSubquery
     this.#resolve = resolve
     this.#translation = translation
     this.#countNodes = countNodes
@@ -98,17 +102,22 @@ export class ExpressionTranslator {
         return boolean({ kind: 'logical', operator: 'AND', operands, isStandard: true })
       }
       case 'in':
+        // PostgreSQL ignores the second pair of parentheses in `IN ((SELECT ...))`.
+        if (node.list.length === 1 && isSubquery(node.list[0]!)) throw rejectDifference('subquery', node.position)
         return boolean(this.#isAnyOf(node.operand, node.list))
       case 'like':
         return boolean(this.#like(this.translate(node.operand), this.translate(node.pattern), node.escape))
       case 'case':
         return this.#case(node)
       case 'call':
+        if (isSubquery(node)) return this.#translateSubquery(node)
         return this.#operator(node) ?? translateCall(node, this.translate, translation)
       default:
         throw rejectDifference('other', node.position, 'An array or a row')
     }
   }
+
+  readonly equal = (a: Typed, b: Typed): Expression => this.#compare('=', a, b)
 
   #arithmetic({ operator, left, right, position }: ExpressionOf<'arithmetic'>): Typed {
     const translation = this.#translation

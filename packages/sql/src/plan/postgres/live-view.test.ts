@@ -66,6 +66,15 @@ describe('the plan of a live view', () => {
     ['SELECT id FROM users, orders', 'The column id is ambiguous'],
     ['SELECT u.id, o.id FROM users u JOIN orders o ON o.user_id = u.id', 'two columns named id'],
     ['SELECT id + 1 FROM users', 'Column 1 of the view has no name'],
+    ['SELECT id FROM users WHERE id NOT IN (SELECT user_id FROM orders)', 'If neither side can be null'],
+    ['SELECT id FROM users WHERE NOT (id IN (SELECT user_id FROM orders))', 'If neither side can be null'],
+    ['SELECT id FROM users WHERE id IN ((SELECT id FROM orders WHERE id = users.id))', 'Name it in WITH'],
+    ['SELECT (SELECT total FROM orders WHERE user_id = u.id) FROM users u', 'may have several rows'],
+    ['SELECT (SELECT count(*) FROM orders WHERE user_id < u.id) FROM users u', 'other than in an equality'],
+    ['SELECT (SELECT count(name) FROM orders) FROM users', 'other than in an equality'],
+    ['SELECT id FROM users WHERE EXISTS (SELECT count(*) FROM orders)', 'without GROUP BY'],
+    ['SELECT u.id FROM users u JOIN orders o ON EXISTS (SELECT 1 FROM visits)', 'A subquery in ON'],
+    ['SELECT name, (SELECT count(*) FROM orders WHERE user_id = u.id) FROM users u GROUP BY name', 'GROUP BY nor'],
     ['SELECT id FROM old', 'because it is unlogged'],
     ['SELECT id FROM user', 'Did you mean users?'],
   ])('rejects %s', (query, message) => expect(() => plan(query)).toThrow(message))
@@ -83,6 +92,7 @@ describe('the plan of a live view', () => {
     ['SELECT u.id FROM orders o LEFT JOIN users u ON u.id = o.id', false],
     ['SELECT o.id FROM orders o FULL JOIN users u ON u.id = o.id', false],
     ['SELECT u.id FROM users u JOIN visits v ON v.user_id = u.id', false],
+    ['SELECT id, (SELECT count(*) FROM orders WHERE user_id = u.id) FROM users u', true],
     ['SELECT id FROM users UNION SELECT id FROM orders', true],
     ['SELECT id FROM users UNION ALL SELECT id FROM orders', false],
   ])('knows whether id is a key of %s', (query, isKey) => {

@@ -38,6 +38,16 @@ export class FromScope {
   readonly #members: Member[] = []
   /** The columns that `*` and a name without a table mean. */
   #visible: Visible[] = []
+  /** The joins that stand for subqueries in expressions, with the columns that choose their rows. */
+  readonly #lookups = new Map<string, readonly ExpressionOf<'column'>[]>()
+  readonly #outer: FromScope | undefined
+  readonly #prefix: string
+
+  /** `outer` is the scope of the expression that this one is a subquery in. */
+  constructor(outer?: FromScope) {
+    this.#outer = outer
+    this.#prefix = `${outer ? outer.#prefix : ''}t`
+  }
 
   /** Returns the relation's alias in the engine's query. */
   add(alias: string | undefined, relation: Relation, position: Position): string {
@@ -46,10 +56,27 @@ export class FromScope {
         position,
         hint: 'Give one another alias.',
       })
-    const member: Member = { alias, id: `t${this.#members.length}`, relation, joinType: 'INNER', on: undefined }
+    const member: Member = {
+      alias,
+      id: `${this.#prefix}${this.#members.length}`,
+      relation,
+      joinType: 'INNER',
+      on: undefined,
+    }
     this.#members.push(member)
     this.#visible = [...this.#visible, ...columnsOf(member)]
     return member.id
+  }
+
+  /** Returns the alias of a join that finds at most one row by the expressions, and that no name can refer to. */
+  addLookup(keys: readonly Expression[]): string {
+    const id = `${this.#prefix}s${this.#lookups.size}`
+    this.#lookups.set(id, keys.flatMap(findColumns))
+    return id
+  }
+
+  owns({ source }: ExpressionOf<'column'>): boolean {
+    return this.#lookups.has(source!) || this.#members.some(({ id }) => id === source)
   }
 
   /** Notes how the last relation is joined. */
@@ -70,8 +97,11 @@ export class FromScope {
     return this.#visible.some((one) => one.name === name)
   }
 
-  readonly resolve = ({ source, name, position }: ExpressionOf<'column'>): Typed =>
-    toTyped(findOne(this.#list(source, position), name, position), position)
+  readonly resolve = (column: ExpressionOf<'column'>): Typed => {
+    const { source, name, position } = column
+    if (this.#outer && !this.#knows(column) && this.#outer.#reaches(column)) return this.#outer.resolve(column)
+    return toTyped(findOne(this.#list(source, position), name, position), position)
+  }
 
   expand(source: string | undefined, position: Position): (Typed & { readonly name: string })[] {
     return this.#list(source, position).map((one) => ({ ...toTyped(one, position), name: one.name }))
@@ -79,6 +109,8 @@ export class FromScope {
 
   /** Returns whether a column belongs to a table whose primary key is among the expressions, as GROUP BY allows. */
   dependsOnKey(column: ExpressionOf<'column'>, keys: readonly Expression[]): boolean {
+    const lookup = this.#lookups.get(column.source!)
+    if (lookup) return lookup.every((one) => plainColumns(keys).has(idOf(one)) || this.dependsOnKey(one, keys))
     const member = this.#members.find(({ id }) => id === column.source)!
     return member.relation.isTable && member.relation.isUnique(indexesIn(member, plainColumns(keys)))
   }
@@ -107,6 +139,14 @@ export class FromScope {
       isOneRow: fixed.size === members.length,
       covers: (node: Expression) => findColumns(node).every((column) => known.has(idOf(column))),
     }
+  }
+
+  #knows({ source, name }: ExpressionOf<'column'>): boolean {
+    return source === undefined ? this.has(name) : this.#members.some(({ alias }) => alias === source)
+  }
+
+  #reaches(column: ExpressionOf<'column'>): boolean {
+    return this.#knows(column) || (this.#outer ? this.#outer.#reaches(column) : false)
   }
 
   #list(source: string | undefined, position: Position | undefined): Visible[] {

@@ -1,19 +1,25 @@
 /** Resolves the names of a live view's query as PostgreSQL does, and writes it as one that Flink's planner takes as it is. */
+
 import type { DatabaseTable } from '../../catalog/live-view.ts'
 import { type Position, SqlError, suggestName } from '../../errors.ts'
 import { type Expression, findParts } from '../../syntax/expression.ts'
+import { selectAll } from '../../syntax/flink/parse-query.ts'
 import type { FlinkJoin, FlinkQuery, FlinkRelation, FlinkSelect } from '../../syntax/flink/tree.ts'
 import { formatExpression } from '../../syntax/format-expression.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
+import { isSubquery, type Subquery } from '../../syntax/postgres/parse-expression.ts'
 import { formatPostgresType, type PostgresType, parsePostgresType } from '../../types/postgres-type.ts'
 import { compare } from '../flink/casts.ts'
 import { allOf } from '../flink/rows.ts'
 import type { Planning } from '../planning.ts'
 import { ExpressionTranslator } from './expressions.ts'
 import { columnName, FromScope, type Relation } from './scope.ts'
+import { hasAggregate, isAggregate, joinSubquery, type SelectedRows } from './subqueries.ts'
 import { requireEquality, type Translation, type Typed, unify } from './typed.ts'
 
 type Item = Typed & { readonly name: string }
+
+type TranslatedRows = SelectedRows & { readonly expressions: ExpressionTranslator }
 
 interface TranslatedSelect extends Pick<Relation, 'isUnique'> {
   readonly select: Omit<FlinkSelect, 'items'>
@@ -32,10 +38,6 @@ export interface TableUse {
   readonly columns: Map<number, PostgresType>
   reliesOnKey: boolean
 }
-
-const ENGINE_AGGREGATES = ['COUNT', 'SUM', 'MIN', 'MAX']
-const isAggregate = (node: Expression): node is Expression =>
-  node.kind === 'call' && ENGINE_AGGREGATES.includes(node.name)
 
 export const labelOf = ({ schema, name }: DatabaseTable) => `${schema}.${name}`
 
@@ -88,15 +90,27 @@ export class QueryTranslator {
     }
   }
 
-  #select(select: FlinkSelect): TranslatedSelect {
-    const { position, isDistinct } = select
-    const scope = new FromScope()
-    const planning = this.#planning
-    const { translate, condition } = new ExpressionTranslator(scope.resolve, this.#translation, (node) =>
-      planning.countExpressions([node]),
+  /** Translates FROM and WHERE. Each subquery of an expression adds to `joins`, also if it is translated later. */
+  #rows(select: FlinkSelect, outer?: FromScope): TranslatedRows {
+    const scope = new FromScope(outer)
+    const filters = new Set(select.where ? listAlternatives(select.where) : [])
+    let isJoined = false
+    const expressions: ExpressionTranslator = new ExpressionTranslator(
+      scope.resolve,
+      this.#translation,
+      (node) => this.#planning.countExpressions([node]),
+      (node) => {
+        if (!isJoined) throw rejectDifference('subquery', node.position)
+        // Only there, a null is the same as false.
+        if (node.name === 'IN' && !filters.has(node)) throw rejectDifference('subqueryIn', node.position)
+        const { join, result } = this.#subquery(node, node.arguments.map(expressions.translate)[0], scope)
+        joins.push(join)
+        return result
+      },
     )
+    const { condition } = expressions
     const from = this.#addRelation(select.from, scope)
-    const joins = select.joins.map((join, index): FlinkJoin => {
+    const joins: FlinkJoin[] = select.joins.map((join, index): FlinkJoin => {
       if (join.kind !== 'join' || join.asOf !== undefined) throw rejectDifference('other', join.position, 'This join')
       const isCross = (one: FlinkSelect['joins'][number]) => one.kind === 'join' && !one.on && one.using.length === 0
       if (/RIGHT|FULL/.test(join.type) && select.joins.slice(0, index).some(isCross))
@@ -106,7 +120,41 @@ export class QueryTranslator {
       scope.noteJoin(join.type, on)
       return { ...join, relation, on, using: [] }
     })
+    isJoined = true
     const where = select.where && condition(select.where)
+    return { scope, expressions, from, joins, where }
+  }
+
+  #subquery(node: Subquery, operand: Typed | undefined, outer: FromScope): ReturnType<typeof joinSubquery> {
+    const { name, query, position } = node
+    const [first, ...others] = query.selects
+    const isPlain = others.length === 0 && first.groupBy.length === 0 && first.having === undefined
+    if (query.limit !== undefined && (name !== 'EXISTS' || query.limit === 0))
+      throw rejectDifference('limit', position, 'LIMIT')
+    if (!isPlain && name !== 'IN') throw rejectDifference('subquery', position)
+    const select = isPlain ? first : selectAll({ kind: 'subquery', query, alias: undefined, position: query.position })
+    const rows = this.#rows(select, outer)
+    const items = select.items.flatMap((item) =>
+      item.kind === 'expression'
+        ? [rows.expressions.translate(item.expression)]
+        : name === 'EXISTS'
+          ? []
+          : rows.scope.expand(item.source, item.position),
+    )
+    if (name !== 'SELECT' && items.some((item) => hasAggregate(item.node)))
+      throw rejectDifference('wholeAggregate', position)
+    if (name === 'EXISTS') return joinSubquery(node, rows, undefined, outer)
+    if (items.length !== 1) throw new SqlError('schema-mismatch', 'This subquery must have one column.', { position })
+    const value = unify(items, this.#translation)[0]!
+    if (operand === undefined) return joinSubquery(node, rows, value, outer)
+    const where = allOf([...(rows.where ? [rows.where] : []), rows.expressions.equal(operand, value)])
+    return joinSubquery(node, { ...rows, where }, undefined, outer)
+  }
+
+  #select(select: FlinkSelect): TranslatedSelect {
+    const { position, isDistinct } = select
+    const { scope, expressions, from, joins, where } = this.#rows(select)
+    const { translate, condition } = expressions
     const items = select.items.flatMap((item): Item[] =>
       item.kind === 'expression'
         ? [{ ...translate(item.expression), name: item.alias ?? nameOf(item.expression) ?? '?column?' }]
@@ -126,7 +174,7 @@ export class QueryTranslator {
       return requireEquality(unify([item ?? translate(node)], this.#translation)[0]!)
     })
     const outputs = [...items.map(({ node }) => node), ...(having ? [having] : [])]
-    if (written.length === 0 && (having || outputs.some((node) => findParts(node, isAggregate).length > 0)))
+    if (written.length === 0 && (having || outputs.some(hasAggregate)))
       throw rejectDifference('wholeAggregate', position)
     if (isDistinct) for (const item of items) requireEquality(item)
 
@@ -232,11 +280,21 @@ function completeKeys(keys: readonly Expression[], outputs: readonly Expression[
   throw new SqlError('not-grouped', 'This column is neither in GROUP BY nor inside an aggregate.', stray)
 }
 
+/** Returns the conditions that only AND and OR combine. */
+function listAlternatives(node: Expression): Expression[] {
+  return node.kind === 'logical' ? node.operands.flatMap(listAlternatives) : [node]
+}
+
 /** Returns the name that PostgreSQL gives a column without an alias. */
 function nameOf(node: Expression): string | undefined {
   if (node.kind === 'column') return node.name
   if (node.kind === 'case') return (node.otherwise && nameOf(node.otherwise)) ?? 'case'
   if (node.kind !== 'call') return undefined
+  if (isSubquery(node)) {
+    const item = node.query.selects[0].items[0]!
+    if (node.name !== 'SELECT') return node.name === 'EXISTS' ? 'exists' : undefined
+    return item.kind === 'expression' ? (item.alias ?? nameOf(item.expression)) : undefined
+  }
   if (node.name === '::' || node.name === 'COLLATE') return nameOf(node.arguments[0]!)
   return node.name === 'AT TIME ZONE' ? 'timezone' : /^[a-z]/.test(node.name) ? node.name : undefined
 }

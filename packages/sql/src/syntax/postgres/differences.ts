@@ -3,8 +3,20 @@ import { type Position, SqlError } from '../../errors.ts'
 
 export const DIFFERENCES = {
   subquery: [
-    'A subquery in an expression',
-    'For EXISTS or IN, JOIN a subquery with SELECT DISTINCT. For NOT EXISTS, use a LEFT JOIN and WHERE ... IS NULL. For a value, LEFT JOIN a subquery with GROUP BY, and put COALESCE(..., 0) around a count.',
+    'A subquery in ON, ANY, ALL or ARRAY, or one in an expression with GROUP BY, HAVING or UNION',
+    'Name it in WITH, and join that.',
+  ],
+  correlation: [
+    'A subquery that uses the outer row other than in an equality of its WHERE',
+    'Join its tables in a subquery of FROM that groups by the primary key of the outer table, and LEFT JOIN that.',
+  ],
+  severalRows: [
+    'A subquery for one value that may have several rows',
+    'Compare the whole primary key of its table. If the rows have the same value, select the MAX of it.',
+  ],
+  subqueryIn: [
+    'NOT IN with a subquery, or IN with one outside the conditions of WHERE',
+    'If neither side can be null, write NOT EXISTS or EXISTS with an equality.',
   ],
   window: ['A window function', 'Select its inputs, and apply it in a view of the target database.'],
   limit: ['LIMIT or DISTINCT ON', 'Select all rows, and choose among them in a view of the target database.'],

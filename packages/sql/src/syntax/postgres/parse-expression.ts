@@ -1,11 +1,17 @@
-import { callOf, type Expression, stringOf } from '../expression.ts'
+import { callOf, type Expression, type ExpressionOf, stringOf } from '../expression.ts'
 import { FlinkExpressions } from '../flink/parse-expression.ts'
 import type { FlinkTokens } from '../flink/tokens.ts'
+import type { FlinkQuery } from '../flink/tree.ts'
 import { ExpressionParser } from '../parse-expression.ts'
 import { rejectDifference } from './differences.ts'
 
 /** The token of `->`, which the shared grammar would take for the field of a struct. */
 export const JSON_ARROW = '->json'
+
+/** A call named `EXISTS`, `IN` with the left operand as its argument, or `SELECT` for one value. */
+export type Subquery = ExpressionOf<'call'> & { readonly query: FlinkQuery }
+
+export const isSubquery = (node: Expression): node is Subquery => 'query' in node
 
 const VOLATILE = /^(CURRENT_(TIMESTAMP|DATE|TIME|USER|ROLE|SCHEMA)|LOCALTIME(STAMP)?|SESSION_USER)$/
 const OTHER_OPERATORS = ['~', '~*', '!~', '!~*', '#>', '#>>', '@>', '<@', '&&', '^', '?', '&', '|']
@@ -31,9 +37,11 @@ const TYPE_ALIASES = new Map([
 export class PostgresExpressions extends FlinkExpressions {
   readonly #tokens: FlinkTokens
   readonly #parser: ExpressionParser
+  readonly #readQuery: () => FlinkQuery
 
-  constructor(tokens: FlinkTokens) {
+  constructor(tokens: FlinkTokens, readQuery: () => FlinkQuery) {
     super(tokens)
+    this.#readQuery = readQuery
     this.#tokens = tokens
     this.#parser = new ExpressionParser(tokens, () => undefined, this)
   }
@@ -50,6 +58,8 @@ export class PostgresExpressions extends FlinkExpressions {
     const not = (node: Expression): Expression => ({ kind: 'not', operand: node, position })
     if (tokens.accept('ISNULL')) return { kind: 'isNull', operand, position }
     if (tokens.accept('NOTNULL')) return not({ kind: 'isNull', operand, position })
+    if (tokens.isAt('NOT') && tokens.isAt('IN', 1) && this.#isAtQuery(2)) throw rejectDifference('subqueryIn', position)
+    if (this.#isAtQuery(1) && tokens.accept('IN')) return this.#subquery('IN', operand)
     if (tokens.accept('=', 'ANY', '(')) return { ...callOf('ANY', operand, this.#closed(this.expression())), position }
     if (tokens.accept('<>', 'ALL', '(') || tokens.accept('!=', 'ALL', '('))
       return not({ ...callOf('ANY', operand, this.#closed(this.expression())), position })
@@ -79,6 +89,8 @@ export class PostgresExpressions extends FlinkExpressions {
   #primary(): Expression | undefined {
     const tokens = this.#tokens
     const { position, kind, value } = tokens.peek()
+    if (this.#isAtQuery(1) && tokens.accept('EXISTS')) return this.#subquery('EXISTS')
+    if (this.#isAtQuery(0)) return this.#subquery('SELECT')
     if (kind === 'word' && ['EXISTS', 'SELECT', 'WITH'].includes(value)) throw rejectDifference('subquery', position)
     if (tokens.isAt('ON')) throw rejectDifference('limit', position, 'DISTINCT ON')
     if (kind === 'word' && VOLATILE.test(value)) throw rejectDifference('volatile', position, value)
@@ -106,6 +118,17 @@ export class PostgresExpressions extends FlinkExpressions {
           .replace(/^pg_catalog\./, ''),
       )
     return { kind: 'column', source: parts.at(-2), name: parts.at(-1)! }
+  }
+
+  #isAtQuery(ahead: number): boolean {
+    const tokens = this.#tokens
+    return tokens.isAt('(', ahead) && (tokens.isAt('SELECT', ahead + 1) || tokens.isAt('WITH', ahead + 1))
+  }
+
+  #subquery(name: string, ...operands: Expression[]): Subquery {
+    const { position } = this.#tokens
+    this.#tokens.expect('(')
+    return { ...callOf(name, ...operands), query: this.#closed(this.#tokens.nested(this.#readQuery)), position }
   }
 
   #call(name: string): Expression {

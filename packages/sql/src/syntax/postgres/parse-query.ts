@@ -27,7 +27,8 @@ export function parsePostgresQuery(text: string): FlinkQuery {
   )
   // Without the text, no comment is taken for a hint.
   const tokens = new PostgresTokens('', withoutJoinParentheses(all))
-  const parser = new FlinkQueryParser(tokens, new PostgresExpressions(tokens), (name, position) => ({
+  const expressions = new PostgresExpressions(tokens, () => parser.query())
+  const parser: FlinkQueryParser = new FlinkQueryParser(tokens, expressions, (name, position) => ({
     kind: 'source',
     name,
     options: [],
