@@ -1,5 +1,7 @@
+import { join } from 'node:path'
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import Database from 'libsql'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { eventually } from '../testing/secured-platform.ts'
 import { startViewSite, type ViewSite } from '../testing/view-site.ts'
 
@@ -165,6 +167,25 @@ describe.skipIf(!findPostgres() || !findMariadb())(
       await site.apply({ ...file, views: { sales: { query: REVENUE } } })
       expect((await site.lookUp("SELECT total FROM sales WHERE country = 'DE';")).out).toContain('2150')
       expect((await site.sync('verify', 'store')).out).toContain('all 3 tables are equal')
+    })
+
+    test('a file declares Iceberg tables, and a view that is written to SQLite', async () => {
+      vi.stubEnv('OTTLA_TABLES_URL', site.tablesUrl)
+      onTestFinished(() => void vi.unstubAllEnvs())
+      const { from } = await site.createDatabases('lake', SHOP)
+      const path = join(site.folder, 'lake.db')
+      const file = {
+        syncs: { lake: { from, to: 'tables' }, pond: { from } },
+        views: { local: { sync: 'pond', query: REVENUE, to: `sqlite:${path}` } },
+      }
+      await site.apply(file)
+      expect((await site.sync('verify', 'lake')).out).toContain('all 4 tables are equal')
+      expect((await site.plan(file)).out).toBe('no changes\n')
+      const copy = new Database(path)
+      onTestFinished(() => void copy.close())
+      await eventually(() =>
+        expect(copy.prepare("SELECT items FROM local WHERE country = 'DE'").all()).toMatchObject([{ items: 100 }]),
+      )
     })
 
     test('a plan checks what applying needs, and nothing is changed', async () => {
