@@ -28,6 +28,7 @@ A test compares random queries with PostgreSQL, through random changes and migra
 | Part | Forms |
 |---|---|
 | Clauses | Inner, outer and cross joins, \`USING\`, \`WITH\`, subqueries in \`FROM\`, \`WHERE\`, \`GROUP BY\` with positions, aliases or a primary key, \`HAVING\`, \`DISTINCT\`, \`UNION\`. \`ORDER BY\` has no effect on a table. |
+| \`DISTINCT ON\` | Keeps the first row in the order of \`ORDER BY\`. Of rows that tie, it keeps any, as PostgreSQL does, so end the order with a key. |
 | Subqueries in expressions | \`EXISTS\`, \`NOT EXISTS\`, \`IN\`, and one value: an aggregate, or a row found by its key. Their \`WHERE\` can equate their values with the outer row's. Without that, each change of the result is joined with all outer rows again. |
 | Types | Integers, \`numeric\`, \`real\`, \`double precision\`, \`boolean\`, \`text\`, \`varchar\`, \`uuid\`, enums, \`date\`, \`timestamp\`, \`timestamptz\`, and their domains |
 | Types that are passed on, but not compared | ${list(OPAQUE_TYPES)} |

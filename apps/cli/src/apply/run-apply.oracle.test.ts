@@ -27,7 +27,7 @@ test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
     const queries = [
       random.everyForm(),
       ...Array.from({ length: VIEW_COUNT }, () => random.query()),
-      ...random.subqueries(),
+      ...random.everyShape(),
     ]
     await site.apply({
       syncs: { oracle: { from } },

@@ -229,14 +229,18 @@ const AGGREGATES = [
   ],
 ]
 
-/** These are over the table `a`, and their placeholders over `b`. */
-const SUBQUERIES = [
+/** Subqueries in expressions, and DISTINCT ON. The placeholders are over the table `b`. */
+const SHAPES = [
   `SELECT id, (SELECT count(*) FROM b WHERE k = a.id) AS x, (SELECT avg(NUM) + count(DISTINCT INT) FROM b WHERE a.k = b.k AND a.y AND id > 3) AS y,
     (SELECT coalesce(TEXT, 'none') FROM b WHERE b.id = a.k + 1) AS z, EXISTS (SELECT * FROM b WHERE b.e = a.e AND b.k = a.i LIMIT 1) FROM a`,
   `SELECT id, n - (SELECT max(NUM) FROM b) AS x, (SELECT count(*) FROM b WHERE false) FROM a
     WHERE NOT EXISTS (SELECT 1 FROM b WHERE b.k = a.id AND BOOL) AND EXISTS (SELECT 1 FROM c WHERE y)`,
   `SELECT a.k, count(*), (SELECT sum(INT) FROM b WHERE b.k = a.k) FROM a
     WHERE a.i IN (SELECT b.k FROM b WHERE EXISTS (SELECT 1 FROM c WHERE c.id = b.i)) OR a.k IN (SELECT k FROM c GROUP BY k HAVING count(*) > 1) GROUP BY a.k`,
+  'SELECT DISTINCT ON (k) k, id, j, n AS i FROM b ORDER BY k, y DESC, TZ DESC, i, id',
+  `SELECT a.id, x.id AS last, x.s FROM a LEFT JOIN (SELECT DISTINCT ON (b.k, b.e) b.k, b.e, b.id, b.s FROM b JOIN c ON c.k = b.k
+    ORDER BY b.k, b.e, TEXT COLLATE "C" DESC NULLS LAST, DBL, b.id) x ON x.k = a.k AND x.e = a.e`,
+  'SELECT DISTINCT ON (e) e, k, count(*) FROM b GROUP BY e, k ORDER BY e, count(*) DESC, sum(NUM), k',
 ]
 
 const WORDS: Readonly<Record<string, readonly string[]>> = {
@@ -261,8 +265,8 @@ export class RandomViews {
     return `SELECT a.id, ${this.#name(items)} FROM a`
   }
 
-  subqueries(): string[] {
-    return SUBQUERIES.map((query) => this.#fill(query, ['b'], 0))
+  everyShape(): string[] {
+    return SHAPES.map((query) => this.#fill(query, ['b'], 0))
   }
 
   query(): string {

@@ -44,7 +44,8 @@ describe('the plan of a live view', () => {
     ['SELECT id, rank() OVER (ORDER BY id) FROM users', 'rank(...) OVER'],
     ['SELECT id FROM users ORDER BY id LIMIT 3', 'LIMIT is not supported'],
     ['SELECT id FROM users OFFSET 3', 'found OFFSET'],
-    ['SELECT DISTINCT ON (name) id FROM users', 'DISTINCT ON'],
+    ['SELECT DISTINCT ON (name) id FROM users ORDER BY name', 'PostgreSQL then keeps any row'],
+    ['SELECT DISTINCT ON (id) name FROM users ORDER BY id, name', 'COLLATE "C"'],
     ["SELECT id, string_agg(name, ',' ORDER BY name) FROM users GROUP BY id", 'The aggregate string_agg'],
     ['SELECT name, sum(score) FROM users GROUP BY name', 'depends on the order of the rows'],
     ['SELECT user_id, avg(units) FROM orders GROUP BY 1', 'x::numeric(30, 10)'],
@@ -93,6 +94,8 @@ describe('the plan of a live view', () => {
     ['SELECT o.id FROM orders o FULL JOIN users u ON u.id = o.id', false],
     ['SELECT u.id FROM users u JOIN visits v ON v.user_id = u.id', false],
     ['SELECT id, (SELECT count(*) FROM orders WHERE user_id = u.id) FROM users u', true],
+    ['SELECT DISTINCT ON (1) user_id AS id, total FROM orders ORDER BY id, placed DESC', true],
+    ['SELECT DISTINCT ON (1, 2) user_id AS id, total FROM orders ORDER BY 1, 2, placed', false],
     ['SELECT id FROM users UNION SELECT id FROM orders', true],
     ['SELECT id FROM users UNION ALL SELECT id FROM orders', false],
   ])('knows whether id is a key of %s', (query, isKey) => {

@@ -2,7 +2,7 @@
 
 import type { DatabaseTable } from '../../catalog/live-view.ts'
 import { type Position, SqlError, suggestName } from '../../errors.ts'
-import { type Expression, findParts } from '../../syntax/expression.ts'
+import { type Expression, findParts, type Ordering, type Over } from '../../syntax/expression.ts'
 import { selectAll } from '../../syntax/flink/parse-query.ts'
 import type { FlinkJoin, FlinkQuery, FlinkRelation, FlinkSelect } from '../../syntax/flink/tree.ts'
 import { formatExpression } from '../../syntax/format-expression.ts'
@@ -12,10 +12,11 @@ import { formatPostgresType, type PostgresType, parsePostgresType } from '../../
 import { compare } from '../flink/casts.ts'
 import { allOf } from '../flink/rows.ts'
 import type { Planning } from '../planning.ts'
+import { keepFirstRows } from './distinct-on.ts'
 import { ExpressionTranslator } from './expressions.ts'
 import { columnName, FromScope, type Relation } from './scope.ts'
 import { hasAggregate, isAggregate, joinSubquery, type SelectedRows } from './subqueries.ts'
-import { requireEquality, type Translation, type Typed, unify } from './typed.ts'
+import { requireEquality, type Translation, type Typed, toSortable, unify } from './typed.ts'
 
 type Item = Typed & { readonly name: string }
 
@@ -53,10 +54,10 @@ export class QueryTranslator {
     this.#planning = planning
   }
 
-  /** A table has no order, so ORDER BY is left out. */
-  translate({ selects, distinctCount, limit, position }: FlinkQuery): TranslatedQuery {
+  /** A table has no order, so ORDER BY matters only to DISTINCT ON. */
+  translate({ selects, distinctCount, orderBy, limit, position }: FlinkQuery): TranslatedQuery {
     if (limit !== undefined) throw rejectDifference('limit', position, 'LIMIT')
-    const branches = selects.map((select) => this.#select(select))
+    const branches = selects.map((select) => this.#select(select, selects.length === 1 ? orderBy : []))
     const first = branches[0]!
     if (branches.some(({ items }) => items.length !== first.items.length))
       throw new SqlError('schema-mismatch', 'The branches of UNION have different numbers of columns.', { position })
@@ -128,7 +129,7 @@ export class QueryTranslator {
   #subquery(node: Subquery, operand: Typed | undefined, outer: FromScope): ReturnType<typeof joinSubquery> {
     const { name, query, position } = node
     const [first, ...others] = query.selects
-    const isPlain = others.length === 0 && first.groupBy.length === 0 && first.having === undefined
+    const isPlain = others.length === 0 && first.groupBy.length === 0 && !first.having && !first.distinctOn
     if (query.limit !== undefined && (name !== 'EXISTS' || query.limit === 0))
       throw rejectDifference('limit', position, 'LIMIT')
     if (!isPlain && name !== 'IN') throw rejectDifference('subquery', position)
@@ -151,8 +152,9 @@ export class QueryTranslator {
     return joinSubquery(node, { ...rows, where }, undefined, outer)
   }
 
-  #select(select: FlinkSelect): TranslatedSelect {
-    const { position, isDistinct } = select
+  #select(select: FlinkSelect, orderBy: readonly Ordering[]): TranslatedSelect {
+    const { position, distinctOn } = select
+    const isDistinct = select.isDistinct && !distinctOn
     const { scope, expressions, from, joins, where } = this.#rows(select)
     const { translate, condition } = expressions
     const items = select.items.flatMap((item): Item[] =>
@@ -161,8 +163,9 @@ export class QueryTranslator {
         : scope.expand(item.source, item.position),
     )
     const having = select.having && condition(select.having)
-    const written = select.groupBy.map((node) => {
-      const isAlias = node.kind === 'column' && node.source === undefined && !scope.has(node.name)
+    /** GROUP BY prefers a column of FROM to an item of the same name, and ORDER BY prefers the item. */
+    const readKey = (node: Expression, prefersItem: boolean): Typed => {
+      const isAlias = node.kind === 'column' && node.source === undefined && (prefersItem || !scope.has(node.name))
       const item =
         node.kind === 'number'
           ? items[Number(node.text) - 1]
@@ -171,9 +174,15 @@ export class QueryTranslator {
             : undefined
       if (node.kind === 'number' && item === undefined)
         throw new SqlError('unknown-column', `The query has no column at position ${node.text}.`, node)
-      return requireEquality(unify([item ?? translate(node)], this.#translation)[0]!)
-    })
-    const outputs = [...items.map(({ node }) => node), ...(having ? [having] : [])]
+      return unify([item ?? translate(node)], this.#translation)[0]!
+    }
+    const written = select.groupBy.map((node) => requireEquality(readKey(node, false)))
+    const order = distinctOn && this.#order(distinctOn, orderBy, (node) => readKey(node, true))
+    const outputs = [
+      ...items.map(({ node }) => node),
+      ...(having ? [having] : []),
+      ...(order ? [...order.partitionBy, ...order.orderBy.map(({ expression }) => expression)] : []),
+    ]
     if (written.length === 0 && (having || outputs.some(hasAggregate)))
       throw rejectDifference('wholeAggregate', position)
     if (isDistinct) for (const item of items) requireEquality(item)
@@ -193,7 +202,37 @@ export class QueryTranslator {
       return written.length > 0 ? others.every(known.covers) : known.isOneRow
     }
     const grouped = isDistinct ? [...items.keys()] : [...new Set(written.map(placeOf))].filter((index) => index >= 0)
-    return { select: { position, isDistinct, from, joins, where, groupBy, having }, items, isUnique, grouped }
+    const translated = { position, isDistinct, from, joins, where, groupBy, having }
+    if (order === undefined) return { select: translated, items, isUnique, grouped }
+    const typed = items.map((item) => ({ ...item, ...unify([item], this.#translation)[0]! }))
+    const first = keepFirstRows(
+      translated,
+      typed.map(({ node }) => node),
+      order,
+    )
+    const places = order.partitionBy.map(placeOf)
+    return {
+      select: first.select,
+      items: typed.map((item, index) => ({ ...item, node: first.columnAt(index) })),
+      isUnique: (indexes) => places.every((index) => indexes.has(index)) || isUnique(indexes),
+      grouped: places.filter((index) => index >= 0),
+    }
+  }
+
+  #order(
+    distinctOn: readonly Expression[],
+    written: readonly Ordering[],
+    read: (node: Expression) => Typed,
+  ): Omit<Over, 'frame'> {
+    const partitionBy = distinctOn.map((node) => requireEquality(read(node)))
+    const keys = partitionBy.map((node) => formatExpression(node))
+    const orderBy = written.flatMap((one) => {
+      const value = read(one.expression)
+      if (keys.includes(formatExpression(value.node))) return []
+      return { ...one, expression: value.type.kind === 'boolean' ? value.node : toSortable(value, this.#translation) }
+    })
+    if (orderBy.length === 0) throw rejectDifference('unordered', distinctOn[0]!.position)
+    return { partitionBy, orderBy }
   }
 
   #using({ using, type, position }: FlinkJoin, scope: FromScope): Expression | undefined {

@@ -1,6 +1,6 @@
 /** Writes a subquery in an expression as a LEFT JOIN that finds at most one row, so that it keeps the outer rows. */
 import { type Expression, findParts, mapChildren } from '../../syntax/expression.ts'
-import type { FlinkJoin, FlinkSelect } from '../../syntax/flink/tree.ts'
+import type { FlinkJoin, FlinkRelation, FlinkSelect } from '../../syntax/flink/tree.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import type { Subquery } from '../../syntax/postgres/parse-expression.ts'
 import { findColumns, splitConjunction } from '../columns.ts'
@@ -22,6 +22,19 @@ export const isAggregate = (node: Expression): node is Expression =>
   node.kind === 'call' && ENGINE_AGGREGATES.includes(node.name)
 
 export const hasAggregate = (node: Expression) => findParts(node, isAggregate).length > 0
+
+export function relationOf(
+  select: Omit<FlinkSelect, 'items'>,
+  values: readonly Expression[],
+  alias: string,
+): FlinkRelation {
+  const { position } = select
+  const items = values.map(
+    (expression, index) => ({ kind: 'expression', expression, alias: columnName(index), position }) as const,
+  )
+  const query = { position, selects: [{ ...select, items }], distinctCount: 0, orderBy: [], limit: undefined } as const
+  return { kind: 'subquery', query, alias, position }
+}
 
 /** Without `value`, the result says whether the subquery has a row. */
 export function joinSubquery(
@@ -53,24 +66,10 @@ export function joinSubquery(
 
   const alias = outerScope.addLookup([...pairs.map(([, node]) => node), ...outer])
   const columnAt = (index: number): Expression => ({ kind: 'column', source: alias, name: columnName(index), position })
-  const select: FlinkSelect = {
-    position,
-    isDistinct: value === undefined,
-    items: selected.map((expression, index) => ({
-      kind: 'expression',
-      expression,
-      alias: columnName(index),
-      position,
-    })),
-    from,
-    joins,
-    where: allOf(inner),
-    groupBy: aggregates.length > 0 ? keys : [],
-    having: undefined,
-  }
-  const query = { position, selects: [select], distinctCount: 0, orderBy: [], limit: undefined } as const
+  const groupBy = aggregates.length > 0 ? keys : []
+  const select = { position, isDistinct: !value, from, joins, where: allOf(inner), groupBy, having: undefined }
   const on = allOf([...pairs.map(([, node], index) => compare(columnAt(index), '=', node)), ...outer]) ?? TRUE
-  const relation = { kind: 'subquery', query, alias, position } as const
+  const relation = relationOf(select, selected, alias)
   const join = { kind: 'join', type: 'LEFT', relation, on, using: [], asOf: undefined, position } as const
   if (value === undefined) return { join, result: { node: not({ kind: 'isNull', operand: columnAt(0) }), type: BOOL } }
   const readColumns = (node: Expression): Expression => {

@@ -44,10 +44,21 @@ export class FlinkExpressions implements ExpressionForms {
     const readOrdering = () => {
       const expression = this.expression()
       const isDescending = tokens.acceptOne('ASC', 'DESC') === 'DESC'
-      const isNullFirst = tokens.accept('NULLS') ? tokens.expectOne('FIRST', 'LAST') === 'FIRST' : !isDescending
+      const isNullFirst = tokens.accept('NULLS')
+        ? tokens.expectOne('FIRST', 'LAST') === 'FIRST'
+        : this.isNullFirst(isDescending)
       return { expression, isDescending, isNullFirst }
     }
     return this.#limit(tokens.list(readOrdering))
+  }
+
+  protected isNullFirst(isDescending: boolean): boolean {
+    return !isDescending
+  }
+
+  /** Reads what follows DISTINCT, in a dialect that has DISTINCT ON. */
+  distinctOn(): Expression[] | undefined {
+    return undefined
   }
 
   over(): Over {

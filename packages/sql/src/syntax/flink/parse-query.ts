@@ -102,6 +102,7 @@ export class FlinkQueryParser {
     const outerOvers = expressions.namedOvers
     expressions.namedOvers = []
     const isDistinct = tokens.acceptOne('DISTINCT', 'ALL') === 'DISTINCT'
+    const distinctOn = isDistinct ? expressions.distinctOn() : undefined
     const items = tokens.list(() => this.#item())
     if (!tokens.accept('FROM')) tokens.fail('"," or FROM')
     const from = this.#aliased(this.#relation())
@@ -112,7 +113,7 @@ export class FlinkQueryParser {
     const having = tokens.accept('HAVING') ? expressions.expression() : undefined
     this.#windowClause()
     expressions.namedOvers = outerOvers
-    return { position, isDistinct, items, from, joins, where, groupBy, having }
+    return { position, isDistinct, ...(distinctOn && { distinctOn }), items, from, joins, where, groupBy, having }
   }
 
   #groupBy(): Expression[] {

@@ -16,6 +16,8 @@ export interface FlinkQuery {
 export interface FlinkSelect {
   readonly position: Position
   readonly isDistinct: boolean
+  /** Only the query of a live view has it. */
+  readonly distinctOn?: readonly Expression[]
   readonly items: readonly Exclude<SelectItem, { readonly kind: 'allFields' }>[]
   readonly from: FlinkRelation
   readonly joins: readonly (FlinkJoin | Unnest)[]

@@ -3,7 +3,7 @@ import { type Position, SqlError } from '../../errors.ts'
 
 export const DIFFERENCES = {
   subquery: [
-    'A subquery in ON, ANY, ALL or ARRAY, or one in an expression with GROUP BY, HAVING or UNION',
+    'A subquery in ON, ANY, ALL or ARRAY, or one in an expression with GROUP BY, HAVING, DISTINCT ON or UNION',
     'Name it in WITH, and join that.',
   ],
   correlation: [
@@ -18,8 +18,15 @@ export const DIFFERENCES = {
     'NOT IN with a subquery, or IN with one outside the conditions of WHERE',
     'If neither side can be null, write NOT EXISTS or EXISTS with an equality.',
   ],
-  window: ['A window function', 'Select its inputs, and apply it in a view of the target database.'],
-  limit: ['LIMIT or DISTINCT ON', 'Select all rows, and choose among them in a view of the target database.'],
+  window: [
+    'A window function',
+    'For the first row of each group, use DISTINCT ON. Otherwise select its inputs, and apply it in a view of the target database.',
+  ],
+  unordered: [
+    'DISTINCT ON without a further column in ORDER BY',
+    'PostgreSQL then keeps any row. Add the columns that choose one.',
+  ],
+  limit: ['LIMIT', 'Select all rows, and choose among them in a view of the target database.'],
   volatile: [
     'The current time, a random value or the session',
     'The result would change without any change of a row. Select the other columns, and apply it in a view of the target database.',

@@ -86,13 +86,20 @@ export class PostgresExpressions extends FlinkExpressions {
     return undefined
   }
 
+  override distinctOn(): Expression[] | undefined {
+    return this.#tokens.accept('ON', '(') ? this.#closed(this.#tokens.list(() => this.expression())) : undefined
+  }
+
+  protected override isNullFirst(isDescending: boolean): boolean {
+    return isDescending
+  }
+
   #primary(): Expression | undefined {
     const tokens = this.#tokens
     const { position, kind, value } = tokens.peek()
     if (this.#isAtQuery(1) && tokens.accept('EXISTS')) return this.#subquery('EXISTS')
     if (this.#isAtQuery(0)) return this.#subquery('SELECT')
     if (kind === 'word' && ['EXISTS', 'SELECT', 'WITH'].includes(value)) throw rejectDifference('subquery', position)
-    if (tokens.isAt('ON')) throw rejectDifference('limit', position, 'DISTINCT ON')
     if (kind === 'word' && VOLATILE.test(value)) throw rejectDifference('volatile', position, value)
     if (kind === 'word' && TYPED_LITERALS.includes(value) && tokens.peek(1).kind === 'string') {
       const type = this.#type()
