@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assert } from '@ottla/platform'
-import { defaultPlatform } from '../../define/context.ts'
 
 const SETTINGS = {
   listeners: 'PLAINTEXT://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
@@ -13,6 +12,8 @@ const SETTINGS = {
 /** Starts a broker inside the process, on a free local port and in a temporary directory. */
 export async function startCheckBroker(): Promise<{ readonly bootstrap: string; stop(): Promise<void> }> {
   const { Broker, parseBrokerConfig, singleNodeSettings } = await import('@ottla/broker')
+  // Under tsx, `import()` and `require` load separate copies of a module. The broker must recognize its platform's errors.
+  const { defaultPlatform } = await import('../../define/context.ts')
   const platform = defaultPlatform()
   const directory = mkdtempSync(join(tmpdir(), 'ottla-check-'))
   const release = async () => {

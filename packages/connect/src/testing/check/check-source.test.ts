@@ -15,6 +15,7 @@ interface Flaws {
   readonly change?: (record: SourceRecordInput, batch: readonly SourceRecordInput[]) => Partial<SourceRecordInput>
   readonly outageError?: Error
   readonly hasTwinTasks?: boolean
+  readonly acknowledges?: boolean
   readonly timeoutMs?: number
 }
 
@@ -31,7 +32,7 @@ const ALL: readonly SourceScenario[] = [
 
 /** Checks a source that reads a change log and is correct except for the given flaws. */
 function check(
-  { change, outageError = new RetriableError('down'), hasTwinTasks, timeoutMs }: Flaws,
+  { change, outageError = new RetriableError('down'), hasTwinTasks, acknowledges, timeoutMs }: Flaws,
   only?: SourceScenario,
 ) {
   const log: { key: number; value: object | null }[] = []
@@ -49,6 +50,7 @@ function check(
       const sourcePartition = { taskId }
       let next = Number((await offsetOf(sourcePartition))?.next ?? 0)
       return {
+        ...(acknowledges && { commitRecord: () => {} }),
         poll: async () => {
           if (isDown) throw outageError
           const batch = log
@@ -121,6 +123,11 @@ const mistakes: readonly [SourceScenario, string, Flaws][] = [
     'crash',
     '(ids 3, 4, 5, 6',
     { change: (_record, batch) => ({ sourceOffset: batch.at(-1)!.sourceOffset! }), timeoutMs: 300 },
+  ],
+  [
+    'crash',
+    'delivers unacknowledged items again only after more than 3000 ms, shorten that delay or raise the option timeoutMs',
+    { change: (_record, batch) => ({ sourceOffset: batch.at(-1)!.sourceOffset! }), acknowledges: true, timeoutMs: 500 },
   ],
 ]
 

@@ -16,7 +16,10 @@ export interface CheckOptions<System, Scenario extends string> {
   readonly delivery?: 'at-least-once' | 'exactly-once'
   /** The scenarios to leave out. */
   readonly skip?: readonly Scenario[]
-  /** The time limit for a connector call or for a record to arrive. Defaults to 10,000 ms. */
+  /**
+   * The time limit for a connector call or for a record to arrive. Defaults to 10,000 ms. After a restart, a source that
+   * acknowledges items gets six times as long, so that its system can deliver them again.
+   */
   readonly timeoutMs?: number
 }
 

@@ -26,6 +26,8 @@ export interface SourceSystem extends OutsideSystem {
 export type SourceTrial = Trial<SourcePlugin, SourceSystem>
 
 const ITEMS_PER_STEP = 6
+/** Queues such as JetStream and SQS deliver an unacknowledged item again after 30 seconds, three default timeouts. */
+const REDELIVERY_TIMEOUTS = 6
 
 /** A source in a worker, and the items that have reached the broker. */
 export class SourceScene {
@@ -36,6 +38,9 @@ export class SourceScene {
   /** How many more records the worker gets. Further ones are polled but lost, as in a crash. */
   acceptedMax = Infinity
   #lastId = 0
+  #acknowledges = false
+  /** Whether a task has stopped or failed, which can leave items unacknowledged. */
+  #wasInterrupted = false
 
   static async open(trial: SourceTrial): Promise<SourceScene> {
     const scene = new SourceScene(trial)
@@ -65,9 +70,12 @@ export class SourceScene {
   async drain(hint = ''): Promise<void> {
     const missing = () =>
       Array.from({ length: this.#lastId }, (_, index) => index + 1).filter((id) => !this.delivered.includes(id))
-    if (await this.trial.becomes(() => missing().length === 0)) return
+    const mayRedeliver = this.#acknowledges && (this.#wasInterrupted || this.trial.errorCount > 0)
+    const timeoutMs = this.trial.timeoutMs * (mayRedeliver ? REDELIVERY_TIMEOUTS : 1)
+    if (await this.trial.becomes(() => missing().length === 0, { timeoutMs })) return
+    const redelivery = `. If the system delivers unacknowledged items again only after more than ${timeoutMs} ms, shorten that delay or raise the option timeoutMs`
     throw new Problem(
-      `items did not arrive within ${this.trial.timeoutMs} ms (${idsText(missing())})${hint && `: ${hint}`}`,
+      `items did not arrive within ${timeoutMs} ms (${idsText(missing())})${hint && `: ${hint}`}${mayRedeliver ? redelivery : ''}`,
     )
   }
 
@@ -81,8 +89,13 @@ export class SourceScene {
           () => plugin.startTask(properties, context),
           ['poll', 'currentOffsets', 'commitRecord', 'commit'],
         )
+        this.#acknowledges = task.commitRecord !== undefined || task.commit !== undefined
         return {
           ...task,
+          stop: () => {
+            this.#wasInterrupted = true
+            return task.stop?.()
+          },
           poll: async () => {
             const polled = (await task.poll()) ?? []
             const mistake = Array.isArray(polled)
