@@ -39,7 +39,11 @@ export interface PluginLocation {
 
 /** Imports plug-in packages. A package that fails to load is logged and skipped, so that the others still run. */
 export async function discoverPlugins({ logger, ...places }: DiscoveryOptions): Promise<AnyPlugin[]> {
-  const locations = await searchPlugins(places)
+  return collectPlugins(await searchPlugins(places), logger)
+}
+
+/** Logs the result of each location, and returns all their plug-ins. */
+export function collectPlugins(locations: readonly PluginLocation[], logger: Logger | undefined): AnyPlugin[] {
   for (const { path, plugins, problem } of locations) {
     if (problem !== undefined) logger?.error({ path, reason: problem }, 'could not load plug-ins')
     else logger?.info({ path, plugins: plugins.map(({ className }) => className) }, 'loaded plug-ins')

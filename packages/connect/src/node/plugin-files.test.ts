@@ -8,6 +8,7 @@ import { defaultPlatform } from '../define/context.ts'
 import { defineSink } from '../define/define.ts'
 import { smallBroker, textConverters } from '../testing/simulated-connect.ts'
 import { startWorker } from '../worker/start-worker.ts'
+import { workerBase } from '../worker/worker-parts.ts'
 import { PluginFiles } from './plugin-files.ts'
 
 const TRANSFORM = `import { defineTransform } from '@ottla/connect'
@@ -57,4 +58,13 @@ test('runs an edit of an imported file, and keeps the old code if a file does no
   edit("export const suffix = '2'")
   await expect.poll(() => start.mock.calls.length, PATIENCE).toBe(2)
   await send('c', 'c2')
+})
+
+test('the error for a missing plug-in names the file that did not load', { timeout: 120_000 }, async () => {
+  const folder = temporaryDirectory(onTestFinished)
+  writeFileSync(join(folder, 'search.ts'), 'export default (')
+  const pluginFiles = new PluginFiles({ paths: [folder] })
+  const properties = { 'bootstrap.servers': 'broker:9092', ...textConverters }
+  const { plugins } = workerBase({ plugins: await pluginFiles.load(), pluginFiles, properties }, defaultPlatform())
+  expect(() => plugins.connectorOf({ 'connector.class': 'SearchSink' })).toThrow(/could not load .*search\.ts/)
 })

@@ -2,7 +2,13 @@ import { statSync } from 'node:fs'
 import type { Clock } from '@ottla/platform'
 import type { AnyPlugin } from '../runtime/plugins.ts'
 import { pause } from '../runtime/waiting.ts'
-import { type DiscoveryOptions, discoverPlugins, listTypeScriptFiles } from './discover-plugins.ts'
+import {
+  collectPlugins,
+  type DiscoveryOptions,
+  listTypeScriptFiles,
+  type PluginLocation,
+  searchPlugins,
+} from './discover-plugins.ts'
 
 /** Polling also works on mounted volumes, and with editors that replace a file. */
 const LOOK_EVERY_MS = 200
@@ -13,9 +19,15 @@ export class PluginFiles {
   /** The version of each file when it was last read. */
   readonly #versions = new Map<string, string>()
   #plugins: readonly AnyPlugin[] = []
+  #failed: readonly PluginLocation[] = []
 
   constructor(options: DiscoveryOptions) {
     this.#options = options
+  }
+
+  /** The files and packages that the last call of `load` could not load. */
+  get failed(): readonly PluginLocation[] {
+    return this.#failed
   }
 
   /** Returns the plug-ins that are new since the last call. Node runs JavaScript only once, so those from it never are. */
@@ -23,7 +35,9 @@ export class PluginFiles {
     const onFile = (path: string) => void (this.#versions.has(path) || this.#versions.set(path, readVersion(path)))
     for (const path of this.#versions.keys()) this.#versions.set(path, readVersion(path))
     const known = new Set(this.#plugins)
-    this.#plugins = await discoverPlugins({ ...this.#options, onFile })
+    const locations = await searchPlugins({ ...this.#options, onFile })
+    this.#failed = locations.filter(({ problem }) => problem !== undefined)
+    this.#plugins = collectPlugins(locations, this.#options.logger)
     return this.#plugins.filter((plugin) => !known.has(plugin))
   }
 

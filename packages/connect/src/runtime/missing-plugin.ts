@@ -19,12 +19,30 @@ const EQUIVALENTS: readonly (readonly [RegExp, string])[] = [
   [/\.ToLogicalTopicRouter$/, 'io.debezium.transforms.ByLogicalTableRouter'],
 ]
 
+const FAILED_SHOWN = 3
+
+/** The files and packages of `plugin.path` that did not load. */
+export interface LoadFailures {
+  readonly failed: readonly { readonly path: string }[]
+}
+
+/** A worker's plug-ins of one kind. */
+export type KnownPlugins<P> = ReadonlyMap<string, P> & { readonly files?: LoadFailures | undefined }
+
 /** Says what to do about a class that the worker does not have. */
-export function adviseOnMissing(name: string, known: ReadonlyMap<string, unknown>): string {
+export function adviseOnMissing(name: string, known: KnownPlugins<unknown>): string {
   const meant = findMisspelt(name, [...known.keys()])
   const equivalent = EQUIVALENTS.find(([pattern]) => pattern.test(name.slice(0, 200)))?.[1]
   const first = equivalent ? `The nearest equivalent is ${equivalent}. ` : meant ? `Did you mean ${meant}? ` : ''
-  return `${first}Ottla cannot load Java classes, but a Java worker can run them on the same brokers: docs/connect/java.md`
+  // The error stays in the log, because it can quote the operator's code.
+  const paths = (known.files?.failed ?? []).map(({ path }) => path).filter((path) => !path.endsWith('.jar'))
+  const more = paths.length > FAILED_SHOWN ? ` and ${paths.length - FAILED_SHOWN} more` : ''
+  const failed =
+    paths.length > 0
+      ? `The worker could not load ${paths.slice(0, FAILED_SHOWN).join(', ')}${more}, and its log says why. `
+      : ''
+  if (failed && !name.includes('.')) return `${first}${failed.trimEnd()}`
+  return `${first}${failed}Ottla cannot load Java classes, but a Java worker can run them on the same brokers: docs/connect/java.md`
 }
 
 /** A class with a merely similar name does another job, so this allows only a slip in the name or a wrong package. */

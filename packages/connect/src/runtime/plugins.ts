@@ -18,7 +18,7 @@ import { findPlugin } from '../plugin-name.ts'
 import { defaultsSetting, kindDefaults, stepDefaultsOf, withDefaults } from '../settings/defaults.ts'
 import { transformations } from '../transforms/index.ts'
 import { predicates } from '../transforms/predicates.ts'
-import { adviseOnMissing } from './missing-plugin.ts'
+import { adviseOnMissing, type KnownPlugins, type LoadFailures } from './missing-plugin.ts'
 
 /** A source or sink connector. */
 export type ConnectorPlugin = SourcePlugin | SinkPlugin
@@ -58,7 +58,15 @@ export class Plugins {
   readonly converters = new Map<string, ConverterPlugin>(converters)
   readonly headerConverters = new Map<string, Plugin<HeaderConverter>>(headerConverters)
 
-  constructor(plugins: readonly AnyPlugin[]) {
+  constructor(plugins: readonly AnyPlugin[], files?: LoadFailures) {
+    for (const known of [
+      this.connectors,
+      this.transformations,
+      this.predicates,
+      this.converters,
+      this.headerConverters,
+    ])
+      Object.assign(known, { files })
     this.add(plugins)
   }
 
@@ -134,7 +142,7 @@ export class Plugins {
 
 /** Finds the plug-in that a setting names. Throws a ConfigError if there is none. */
 export function knownPlugin<P extends { readonly className: string }>(
-  plugins: ReadonlyMap<string, P>,
+  plugins: KnownPlugins<P>,
   setting: string,
   name: string | undefined,
 ): P {

@@ -4,7 +4,6 @@ import { ConfigError } from '@ottla/connect-data'
 import type { MetricRegistry, Platform } from '@ottla/platform'
 import { defaultValues, parseDefaultsName } from '@ottla/platform/internal/defaults'
 import { defaultPlatform } from '../define/context.ts'
-import type { PluginFiles } from '../node/plugin-files.ts'
 import type { Authenticate } from '../rest/mount-routes.ts'
 import { RestServer } from '../rest/rest-server.ts'
 import { BUILT_IN_VERSION, knownPlugin } from '../runtime/plugins.ts'
@@ -36,8 +35,6 @@ export interface WorkerOptions extends BaseOptions {
    * throwing an `HttpError`.
    */
   readonly authenticate?: Authenticate | undefined
-  /** The loaded files of `plugin.path`, which `plugin.watch` needs. */
-  readonly pluginFiles?: PluginFiles | undefined
   /** How long to wait for a broker at the start. With the safe defaults there is no limit, and otherwise it is 0. */
   readonly waitForBrokerMs?: number | undefined
   /** Formats the metrics for `GET /metrics`. Without it, that route does not exist. */

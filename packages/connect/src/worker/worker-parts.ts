@@ -5,6 +5,7 @@ import { type Properties, parseConfig } from '../config/config-def.ts'
 import { definedEntries } from '../config/properties.ts'
 import type { ConnectorContext } from '../define/connector.ts'
 import type { Membership } from '../group/membership.ts'
+import type { PluginFiles } from '../node/plugin-files.ts'
 import { Clients } from '../runtime/clients.ts'
 import { type AnyPlugin, Plugins } from '../runtime/plugins.ts'
 import { redactingLogger } from '../runtime/redaction.ts'
@@ -35,6 +36,8 @@ export interface BaseOptions {
   /** A module that calls `serveTask` with the same plug-ins. `task.isolation=thread` needs it. */
   readonly taskModule?: URL | undefined
   readonly guard?: Guard | undefined
+  /** The loaded files of `plugin.path`, which `plugin.watch` needs. */
+  readonly pluginFiles?: PluginFiles | undefined
 }
 
 /** The parts of a worker that exist before it connects to a broker. */
@@ -69,7 +72,7 @@ export function workerBase(options: BaseOptions, given: Platform, shared?: Clien
   const properties = Object.fromEntries(providers.resolve(entries, 'operator').texts)
   const loggers = new Loggers(given.logger, given.clock, options.logLevel ?? 'info')
   const platform = { ...given, logger: loggers.named(RUNTIME_LOGGER) }
-  const plugins = new Plugins(options.plugins)
+  const plugins = new Plugins(options.plugins, options.pluginFiles)
   for (const { setting, message } of findUnusedConverterSettings(plugins, properties))
     platform.logger.warn({ setting, warning: message }, "a worker's setting needs attention")
   return {
