@@ -1,4 +1,4 @@
-import { BadRecordError, type ConnectRecord, defineSink, defineTransform } from '@ottla/connect'
+import { BadRecordError, type ConnectRecord, defineSink, defineTransform, formatValueAsJson } from '@ottla/connect'
 import { z } from 'zod'
 
 interface Order {
@@ -37,7 +37,7 @@ export const crmSink = defineSink({
     // An order can arrive twice, so the API must replace it by its ID.
     async put(records, { signal }) {
       if (records.length === 0) return
-      const body = JSON.stringify(records.map(({ value }) => value))
+      const body = `[${records.map(formatValueAsJson).join(',')}]`
       await call(`${url}/orders`, { method: 'PUT', headers: { 'content-type': 'application/json' }, body, signal })
     },
   }),
