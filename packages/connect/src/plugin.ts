@@ -78,7 +78,7 @@ export interface TransformContext {
 export interface RecordMapper {
   /** How many calls of `map` may run at once. */
   readonly concurrency: number
-  /** Called once, before the first record. */
+  /** Called before the first record, and again after `close` if the task waits for the end of an error. */
   open(context: TransformContext): Promise<void>
   /** Returns the records that replace one record. An empty array drops it. */
   map<R extends ConnectRecord>(record: R, call: CallContext): R[] | Promise<R[]>

@@ -61,7 +61,8 @@ export interface TaskContext extends ConnectorContext {
  * `sinkContext` and `sourceContext` have only those that a test passes.
  */
 export type WorkerProvided<Context extends TaskContext> = Context &
-  Required<Pick<TaskContext, 'reportGap' | 'notes' | 'reportWait'>>
+  Required<Pick<TaskContext, 'reportGap' | 'notes' | 'reportWait'>> &
+  Required<Pick<Context, keyof Context & 'reportBadItem'>>
 
 /** Validation error messages, keyed by the name of the setting that each concerns. */
 export type SettingProblems = Readonly<Record<string, string | undefined>>
@@ -233,6 +234,14 @@ export interface SourceContext extends TaskContext {
    * It is absent with exactly-once support, where no record becomes visible without its offset.
    */
   readonly storeOffset?: ((place: PlaceOffset) => Promise<void>) | undefined
+  /**
+   * Reports an item that can never become a record, so that `poll` can leave it out and return the others. With
+   * `errors.tolerance=all`, the worker counts it as skipped. Otherwise the promise rejects and the task fails.
+   */
+  readonly reportBadItem?: (
+    item: Pick<SourceRecordInput, 'sourcePartition' | 'sourceOffset'>,
+    error: Error,
+  ) => Promise<void>
   /** Lists the open gaps of a connector that reads this one's topics, so that the task can send lost records again. */
   listGapsOf?(connector: string): Promise<readonly Pick<GapListing, 'code' | 'subject' | 'lastMs'>[]>
   /**

@@ -30,9 +30,14 @@ export function connectorContext(given: Partial<ConnectorContext> = {}): Connect
   }
 }
 
-/** Creates a SourceContext for running a task without a worker. By default, there are no stored offsets. */
+/** Creates a SourceContext for running a task without a worker. By default, there are no stored offsets, and `reportBadItem` rejects. */
 export function sourceContext(given: Partial<SourceContext> = {}): SourceContext {
-  return { taskId: 0, offsetOf: async () => null, ...connectorContext(given) }
+  return {
+    taskId: 0,
+    offsetOf: async () => null,
+    reportBadItem: (_item, error) => Promise.reject(error),
+    ...connectorContext(given),
+  }
 }
 
 /**

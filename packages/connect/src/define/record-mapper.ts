@@ -16,7 +16,7 @@ export type TransformResult = RecordChanges | readonly RecordChanges[] | null
 export interface TransformTask<Key = unknown, Value = unknown> {
   /** Gets a copy of the key and the value, which it may change. After an outage it gets the same record again. */
   transform(record: ConnectRecord<Key, Value>, call: CallContext): TransformResult | PromiseLike<TransformResult>
-  /** Called once when the task stops. Release connections and timers here. */
+  /** Called once, when the task stops or the worker replaces this object. Release connections and timers here. */
   stop?(): void | Promise<void>
 }
 
@@ -25,7 +25,7 @@ export interface MapperDefinition<Settings, Key, Value> {
   readonly concurrency?: number | ((settings: Settings) => number)
   /** The schemas of fields that the transform adds to a value that has a schema. Others are inferred from their values. */
   readonly fields?: Readonly<Record<string, ConnectSchema>>
-  /** Called once for each task. */
+  /** Called for each task. With `safe-v2`, it is called again before the retry of an outage or an unknown error. */
   start(settings: Settings, context: TransformContext): TransformTask<Key, Value> | Promise<TransformTask<Key, Value>>
 }
 

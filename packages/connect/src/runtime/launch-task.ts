@@ -21,10 +21,7 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
     scope.onClose(() => pipeline.close())
     pipeline.watchLosses(scope.gaps.noteLoss)
-    for (const { instance } of pipeline.mappers) {
-      scope.onClose(() => instance.close())
-      await scope.call('start', () => instance.open(scope.context))
-    }
+    for (const { slot } of pipeline.mappers) await slot.open(scope)
     if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)
     else await new SinkRunner(scope, pipeline, plugin).run()
   } catch (error) {

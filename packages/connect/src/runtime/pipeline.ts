@@ -14,6 +14,7 @@ import type { Converter, HeaderConverter, Predicate, RecordMapper, Transformatio
 import { shortNames } from '../plugin-name.ts'
 import type { ConnectRecord, SinkRecord } from '../record.ts'
 import { conditionSettings } from '../settings/connector-settings.ts'
+import { MapperSlot } from './mapper-slot.ts'
 import { converterSettings, type Owners } from './pipeline-steps.ts'
 import { knownPlugin, type Plugins } from './plugins.ts'
 
@@ -24,6 +25,7 @@ export interface Stage {
     | 'VALUE_CONVERTER'
     | 'HEADER_CONVERTER'
     | 'TRANSFORMATION'
+    | 'TASK_POLL'
     | 'TASK_PUT'
     | 'KAFKA_PRODUCE'
   readonly className: string
@@ -52,7 +54,7 @@ type Link<Instance = Transformation> = Step<Instance> & {
 type Later<T> = T | Promise<T>
 
 /** A transform that may wait, and the synchronous ones between it and the next such transform. */
-export type MapperStep = Link<RecordMapper> & { readonly following: Link[] }
+export type MapperStep = Link<RecordMapper> & { readonly slot: MapperSlot; readonly following: Link[] }
 
 /** The settings with which Kafka's transforms name the fields that they work on. */
 const FIELD_SETTINGS = ['field', 'fields', 'spec']
@@ -100,7 +102,7 @@ export class Pipeline {
     for (const alias of splitList(connector.transforms)) {
       const { instance, ...link } = linkOf(plugins, connector, alias, logger)
       if ('apply' in instance) (this.mappers.at(-1)?.following ?? this.#chain).push({ ...link, instance })
-      else this.mappers.push({ ...link, instance, following: [] })
+      else this.mappers.push({ ...link, instance, slot: new MapperSlot(instance), following: [] })
     }
     this.stage = this.#key
   }

@@ -166,7 +166,7 @@ export class Tolerance<Item> {
     const results = new Array<R[] | null>(items.length).fill(null)
     const mapOne = (record: R) => {
       if (isSubstitute(record) || !appliesTo(mapper, record)) return [record]
-      return scope.handle('a converter or transform', (call) => mapper.instance.map(record, call))
+      return mapper.slot.map(record)
     }
     const mapEach = async (records: readonly R[]) => {
       const mapped: R[] = []
@@ -238,7 +238,7 @@ export class Tolerance<Item> {
   /** Reports a wait and returns its length, or returns undefined if the record has failed for good. */
   #planRetry(
     { mapper, substitute }: Retry<Item, unknown>,
-    { stage, error }: Failure<Item>,
+    { item, stage, error }: Failure<Item>,
     failureCount: number,
     deadlineMs: number,
   ): number | undefined {
@@ -258,8 +258,10 @@ export class Tolerance<Item> {
       this.#scope.reportBadRecordLimit('converter', error)
       return delayAfter(failure, failureCount)
     }
+    // An unknown error can be a bug that one record triggers, and the user then has to find that record.
+    const record = failure.kind === 'unknown' ? this.#options.formatSourcePosition(item) : undefined
     if (isOutage)
-      logger.warn({ stage: stage.name, error }, 'a converter or transform is unavailable; retrying the record')
+      logger.warn({ stage: stage.name, record, error }, 'a converter or transform is unavailable; retrying the record')
     const delayMaxMs = this.#config['errors.retry.delay.max.ms']
     // As in Kafka Connect, a delay above the maximum is replaced by a random one below it.
     const delayMs = backoffAfter(failureCount, { backoffMs: FIRST_RETRY_MS, backoffMaxMs: Infinity })
@@ -269,7 +271,8 @@ export class Tolerance<Item> {
       waitMs = Math.min(delayAfter(failure, failureCount), Math.max(delayMaxMs, failure.retryAfterMs ?? 0))
     const need =
       error instanceof Error && error.cause instanceof RegistryClientError ? 'needs the schema registry' : 'failed'
-    waits.set('converter', `${stage.label} ${need}: ${failure.reason}`)
+    const position = record !== undefined && this.#retryingCount === 1 ? ` at ${record}` : ''
+    waits.set('converter', `${stage.label} ${need}${position}: ${failure.reason}`)
     return Math.min(waitMs, Math.ceil(leftMs) + 1)
   }
 }

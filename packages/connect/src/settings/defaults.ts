@@ -59,6 +59,12 @@ const consumer: DefaultsTables = {
     'isolation.level': { value: 'read_committed', risk: 'The records of aborted transactions are copied.' },
     'auto.offset.reset': { value: 'earliest', risk: 'The records before the start are skipped.', alsoSafe: ['none'] },
   },
+  'safe-v2': {
+    'allow.auto.create.topics': {
+      value: false,
+      risk: 'A sink with a misspelled topic creates it, and reports that it works.',
+    },
+  },
 }
 
 const producer: DefaultsTables = {

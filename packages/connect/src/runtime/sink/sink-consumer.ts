@@ -77,7 +77,7 @@ export class SinkConsumer {
       onLost: options.onLost,
     })
     scope.onClose(() => this.consumer.close({ timeoutMs: 0 }))
-    scope.brokers.watch('consumer', this.#createWatch())
+    scope.brokers.watch('consumer', this.#createWatch(/false/i.test(String(settings['allow.auto.create.topics']))))
   }
 
   /** The open partitions that are still assigned. The consumer drops a lost partition before the task has closed it. */
@@ -125,7 +125,7 @@ export class SinkConsumer {
     }
   }
 
-  #createWatch(): Watch {
+  #createWatch(reportsMissingTopics: boolean): Watch {
     const { clock, counters } = this.#scope
     let joinedMs = clock.now()
     return {
@@ -140,6 +140,8 @@ export class SinkConsumer {
       inspect: () => {
         const { reason, message } = this.consumer.health()
         if (reason === 'broker') return message
+        if (reason === 'topic' && reportsMissingTopics)
+          return `${message}. Check the setting topics, or create the topic`
         return reason === 'group' && clock.now() - joinedMs >= JOIN_QUIET_MS ? `it is still ${message}` : undefined
       },
     }

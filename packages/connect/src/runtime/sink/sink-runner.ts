@@ -236,7 +236,8 @@ export class SinkRunner implements SinkParts {
     const { clock, config, signal } = this.scope
     this.partitions.admit(consumed)
     this.#isIdle = true
-    if (this.#writer.isEmpty && !this.#isRetrying && this.#conversion === undefined) {
+    const wantsBatch = this.#writer.isEmpty && !this.#isRetrying && this.#conversion === undefined
+    if (wantsBatch) {
       await this.#restart()
       await this.#fillBatch(consumed.length > 0)
     }
@@ -246,8 +247,11 @@ export class SinkRunner implements SinkParts {
     // An empty batch would tell the task that it has caught up.
     const isHeld = this.#writer.isEmpty ? isMerging || this.#conversion !== undefined : this.scope.isPaused
     if (!isHeld && !signal.aborted && clock.monotonicMs() >= (this.#writer.retryAtMs ?? 0)) await this.#put()
+    // While an earlier batch is in a transform or in the task, the queued records wait for that batch.
     const wait =
-      isMerging && this.#isIdle ? 'waiting for the older records of a partition that cannot be fetched' : undefined
+      wantsBatch && isMerging && this.#isIdle
+        ? 'waiting for the older records of a partition that cannot be fetched'
+        : undefined
     this.scope.waits.set('order', this.scope.isPaused ? undefined : (this.#order.obstacle ?? wait))
     if (!this.#isRetrying && this.#conversion === undefined && this.isAwaited) this.#commitAtMs = 0
     await this.#applySeeks()

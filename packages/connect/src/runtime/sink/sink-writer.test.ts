@@ -129,3 +129,41 @@ test('without safe-v2, an unknown error fails the task', () =>
     await simulated.eventually(() => expect(task()?.state).toBe('FAILED'))
     expect(await simulated.values('dead')).toEqual([])
   }))
+
+test('a sink that waits at an unknown error names its batch', () =>
+  simulateConnect(async (simulated) => {
+    const { task } = await run(simulated, direct, (values) => values.includes('d') && new TypeError('a bug'), safe)
+    await simulated.eventually(() =>
+      expect(task()?.health).toMatchObject({
+        state: 'waiting',
+        reason: 'a bug (in the batch of in-0, offsets 2 to 3)',
+      }),
+    )
+  }))
+
+test.each([61, 64, 67])(
+  'with safe-v2, a sink reports a missing topic, and reads it when it appears after %i s',
+  (seconds) =>
+    simulateConnect(async (simulated) => {
+      const { client, world } = simulated
+      const { written, task } = await run(simulated, direct, () => false, { ...safe, topics: 'later' })
+      await world.sleep(seconds * 1_000)
+      expect(task()?.health).toMatchObject({
+        state: 'waiting',
+        reason: expect.stringContaining('topic later is missing'),
+      })
+      await client.admin.topics.create([{ name: 'later', partitions: 1 }])
+      await client.produce('later', [{ value: 'x' }])
+      await world.sleep(5_000)
+      expect(written()).toBe('x')
+      await world.sleep(5_000)
+      expect(task()?.health).toEqual({ state: 'working' })
+    }),
+)
+
+test('with safe-v2, a sink whose pattern matches no topic yet is healthy', () =>
+  simulateConnect(async (simulated) => {
+    const { task } = await run(simulated, direct, () => false, { ...safe, topics: '', 'topics.regex': 'later.*' })
+    await simulated.world.sleep(30_000)
+    expect(task()?.health).toEqual({ state: 'working' })
+  }))

@@ -9,6 +9,8 @@ import type { SinkPositions } from './positions/sink-positions.ts'
 import { keyOf, nameOf, type SinkPartitions } from './sink-partitions.ts'
 import type { TaskSlot } from './task-slot.ts'
 
+const PARTITIONS_SHOWN = 10
+
 /** A batch, or after its split the records that one consumed record has become. */
 type Item = readonly SinkRecord[]
 
@@ -202,14 +204,17 @@ export class SinkWriter {
   async #onFailed(call: Call<Item> | undefined, error: unknown): Promise<void> {
     const { scope, slot } = this.#parts
     const isRepeatable = !this.#handlesFailures && slot.buffering === 'none'
+    // An unknown error can be a bug that one record triggers, and the user then has to find that record.
+    const batch = call !== undefined && diagnose(error).kind === 'unknown' ? formatBatch(call.items.flat()) : undefined
     if (call !== undefined && isRepeatable && isTimeout(error)) {
       const failure = { kind: 'outage', error, isTimeout: true, retryAfterMs: 0 } as const
       this.#schedule.onFailed(call, failure, true, scope.clock.monotonicMs())
     } else this.#cancel(call)
     if (error instanceof RetriableError)
       this.#backOff((failureCount) => scope.planRetry('put', error, failureCount, this.askedMs))
-    else if (isRepeatable) await this.#awaitOutage(error)
+    else if (isRepeatable) await this.#awaitOutage(error, batch)
     else {
+      if (batch !== undefined && !scope.signal.aborted) scope.logger.warn({ error, batch }, 'a put failed')
       // A call that has timed out may still be running.
       this.isSuspect = !this.#handlesFailures || isTimeout(error)
       throw error
@@ -217,14 +222,15 @@ export class SinkWriter {
   }
 
   /** Repeats the call with a new task, because the connections of this one may be broken. Or else it ends the run. */
-  async #awaitOutage(error: unknown): Promise<void> {
+  async #awaitOutage(error: unknown, batch?: string): Promise<void> {
     const { scope, slot } = this.#parts
     const failure = diagnose(error, 'connector', scope.clock.now())
     if (!scope.policy.awaits(failure) || scope.signal.aborted) throw error
-    scope.waits.set('call', failure.reason || 'a put failed')
+    const reason = failure.reason || 'a put failed'
+    scope.waits.set('call', batch === undefined ? reason : `${reason} (in the batch of ${batch})`)
     await slot.retire()
     const delayMs = this.#backOff((failureCount) => delayAfter(failure, failureCount))
-    scope.logger.warn({ error, delayMs }, 'a put failed; retrying with a new task')
+    scope.logger.warn({ error, delayMs, batch }, 'a put failed; retrying with a new task')
   }
 
   #backOff(findDelayMs: (failureCount: number) => number): number {
@@ -242,6 +248,17 @@ export function originOf({ originalTopic: topic, originalPartition: partition }:
 /** Returns the offset after the last record of each partition. */
 function findEnds(records: readonly SinkRecord[]): Map<string, number> {
   return new Map(records.map((record) => [originOf(record), record.originalOffset + 1]))
+}
+
+/** Names the offsets of a batch, without revealing its keys or values. */
+function formatBatch(records: readonly SinkRecord[]): string {
+  const starts = new Map(records.toReversed().map((record) => [originOf(record), record]))
+  const ranges = [...findEnds(records)].map(([key, end]) => {
+    const { originalTopic, originalPartition, originalOffset: first } = starts.get(key)!
+    return `${originalTopic}-${originalPartition}, ${first === end - 1 ? `offset ${first}` : `offsets ${first} to ${end - 1}`}`
+  })
+  const more = ranges.length > PARTITIONS_SHOWN ? `; and ${ranges.length - PARTITIONS_SHOWN} more partitions` : ''
+  return ranges.slice(0, PARTITIONS_SHOWN).join('; ') + more
 }
 
 function groupByOrigin(records: Item): Item[] {

@@ -1,7 +1,9 @@
+import { BadRecordError } from '@ottla/client'
 import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
 import { type SourceRecord, type SourceRecordInput, sourceRecord } from '../../record.ts'
-import type { EncodedRecord, Pipeline } from '../pipeline.ts'
+import { finalError } from '../outage-policy.ts'
+import type { EncodedRecord, Pipeline, Stage } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { Tolerance } from '../tolerance.ts'
 import { pause } from '../waiting.ts'
@@ -12,6 +14,10 @@ import { ExactlyOnce } from './exactly-once.ts'
 /** The bounds of the exponential backoff between empty polls. */
 const IDLE_MIN_MS = 10
 const IDLE_MAX_MS = 250
+
+const POLL: Stage = { name: 'TASK_POLL', className: 'org.apache.kafka.connect.source.SourceTask', label: 'The source' }
+const BAD_POLL_REMEDY =
+  'The worker cannot skip a failed poll, which may have read other items too. To skip one item, pass it to context.reportBadItem instead of throwing, and set errors.tolerance=all'
 
 /** Runs a source task until it is stopped or fails. */
 export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline: Pipeline): Promise<void> {
@@ -26,6 +32,15 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
   const context: SourceContext = {
     ...scope.context,
     offsetOf: (partition) => host.readOffset(partition),
+    reportBadItem: async (position, error) => {
+      try {
+        tolerance.failed({ item: sourceRecord({ ...position, topic: '' }), stage: POLL, error })
+      } catch (fatal) {
+        // The task may ignore the rejection.
+        scope.fail(fatal)
+        throw fatal
+      }
+    },
     listGapsOf: (connector) => host.listGapsOf(connector),
     storeOffset:
       spec.transactionalId === undefined
@@ -130,6 +145,8 @@ function createPoller(scope: TaskScope, task: SourceTask): () => Promise<readonl
       }
       return polled
     } catch (error) {
+      if (error instanceof BadRecordError)
+        throw finalError(`${error.message.replace(/\.$/, '')}. ${BAD_POLL_REMEDY}`, error)
       const failureCount = (retry?.failureCount ?? 0) + 1
       retry = { atMs: clock.monotonicMs() + scope.planRetry('poll', error, failureCount), failureCount }
       return []
