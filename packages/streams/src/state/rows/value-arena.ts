@@ -2,6 +2,8 @@ import { copyBytes, readInt32, writeInt32 } from '../../bytes.ts'
 
 const CHUNK_BYTES_MIN = 512
 const CHUNK_BYTES_MAX = 64 * 1024
+/** An address may come from a `Float64Array`, and the remainder of a float is slow. */
+const POSITION_MASK = CHUNK_BYTES_MAX - 1
 const LENGTH_SIZE = 4
 
 /**
@@ -35,7 +37,7 @@ export class ValueArena {
 
   view(address: number): Uint8Array {
     const buffer = this.#buffers[Math.floor(address / CHUNK_BYTES_MAX)]!
-    return new Uint8Array(buffer, (address % CHUNK_BYTES_MAX) + LENGTH_SIZE, this.#lengthAt(address))
+    return new Uint8Array(buffer, (address & POSITION_MASK) + LENGTH_SIZE, this.#lengthAt(address))
   }
 
   release(address: number): void {
@@ -43,7 +45,7 @@ export class ValueArena {
   }
 
   #lengthAt(address: number): number {
-    return readInt32(this.#chunks[Math.floor(address / CHUNK_BYTES_MAX)]!, address % CHUNK_BYTES_MAX)
+    return readInt32(this.#chunks[Math.floor(address / CHUNK_BYTES_MAX)]!, address & POSITION_MASK)
   }
 
   #allocate(size: number): number {
