@@ -22,7 +22,7 @@ export function writeLatin1(text: string, target: Buffer, at: number): void {
 }
 
 /** Creating a buffer view costs about as much as copying this many bytes in a loop. */
-const RANGE_LOOP_BYTES_MAX = 64
+export const RANGE_LOOP_BYTES_MAX = 64
 
 export function copyRange(source: Buffer, start: number, end: number, target: Uint8Array, at: number): void {
   if (end - start > RANGE_LOOP_BYTES_MAX) source.copy(target, at, start, end)

@@ -1,8 +1,7 @@
 import { assert, type DiskFile } from '@ottla/platform'
 import { crc32c } from '@ottla/protocol'
-import { copyBytes, copyRange, writeInt32 } from '../bytes.ts'
-import { type MemoryRows, TOMBSTONE } from '../state/rows/memory-rows.ts'
-import type { PackedKeys } from '../state/rows/packed-keys.ts'
+import { copyRange, writeInt32 } from '../bytes.ts'
+import type { ListedRows, MemoryRows } from '../state/rows/memory-rows.ts'
 import {
   BLOCK_BYTES,
   BLOCK_HEADER_SIZE,
@@ -47,9 +46,10 @@ export class SortedFileWriter {
 
   /** Sorts and adds a write buffer, which must not change in the meantime. */
   async addAll(buffer: MemoryRows): Promise<void> {
-    const { keys, order, valueAt } = buffer.list()
-    for (const index of order) {
-      this.#add(keys, index, valueAt(index))
+    const rows = buffer.list()
+    // An iterator would allocate for each entry, because it lives across an await.
+    for (let at = 0; at < rows.order.length; at++) {
+      this.#add(rows, rows.order[at]!)
       if (this.isFull) await this.drain()
     }
   }
@@ -85,13 +85,15 @@ export class SortedFileWriter {
     return new SortedFile(this.#handle, summary, this.#index, cache)
   }
 
-  #add({ bytes, starts }: PackedKeys, index: number, value: Uint8Array): void {
+  #add(rows: ListedRows, index: number): void {
+    const { bytes, starts } = rows.keys
+    const size = rows.sizeOfValue(index)
     const keySize = starts[index + 1]! - starts[index]!
-    const at = this.#reserve(ENTRY_HEADER_SIZE + keySize + value.length)
+    const at = this.#reserve(ENTRY_HEADER_SIZE + keySize + (size ?? 0))
     writeInt32(this.#buffer, at, keySize)
-    writeInt32(this.#buffer, at + 4, value === TOMBSTONE ? TOMBSTONE_SIZE : value.length)
+    writeInt32(this.#buffer, at + 4, size ?? TOMBSTONE_SIZE)
     copyRange(bytes, starts[index]!, starts[index + 1]!, this.#buffer, at + ENTRY_HEADER_SIZE)
-    copyBytes(value, this.#buffer, at + ENTRY_HEADER_SIZE + keySize)
+    if (size !== undefined) rows.copyValue(index, this.#buffer, at + ENTRY_HEADER_SIZE + keySize)
     this.#register(at)
   }
 

@@ -14,6 +14,16 @@ const KEY_OVERHEAD_BYTES = 64
 const GARBAGE_BYTES_MIN = 256 * 1024
 const ADDRESSES_MIN = 8
 
+/** The entries of a `MemoryRows`, each known by an index. */
+export interface ListedRows {
+  readonly keys: PackedKeys
+  /** The indexes in the order of their keys. */
+  readonly order: Uint32Array
+  /** Returns undefined for a tombstone. */
+  sizeOfValue(index: number): number | undefined
+  copyValue(index: number, target: Uint8Array, at: number): void
+}
+
 /**
  * An in-memory map of binary keys and values. A sorted index is built only on the first range scan, because most stores
  * are never scanned.
@@ -39,12 +49,18 @@ export class MemoryRows implements RowTable {
     return index < 0 ? undefined : this.#valueAt(index)
   }
 
-  /** Lists all entries, with their indexes in the order of their keys. The result is valid until the next write. */
-  list(): { readonly keys: PackedKeys; readonly order: Uint32Array; valueAt(index: number): Uint8Array } {
+  /** Lists all entries. The result is valid until the next write. */
+  list(): ListedRows {
     const order = new Uint32Array(this.size)
     for (let index = 0, count = 0; count < order.length; index++)
       if (this.#addresses[index] !== DELETED_ADDRESS) order[count++] = index
-    return { keys: this.#keys, order: this.#keys.sort(order), valueAt: (index) => this.#valueAt(index)! }
+    const [addresses, arena] = [this.#addresses, this.#arena]
+    return {
+      keys: this.#keys,
+      order: this.#keys.sort(order),
+      sizeOfValue: (index) => (addresses[index]! < 0 ? undefined : arena.lengthAt(addresses[index]!)),
+      copyValue: (index, target, at) => arena.copy(addresses[index]!, target, at),
+    }
   }
 
   set(key: RowKey, value: Uint8Array): void {

@@ -1,4 +1,4 @@
-import { copyBytes, readInt32, writeInt32 } from '../../bytes.ts'
+import { copyBytes, RANGE_LOOP_BYTES_MAX, readInt32, writeInt32 } from '../../bytes.ts'
 
 const CHUNK_BYTES_MIN = 512
 const CHUNK_BYTES_MAX = 64 * 1024
@@ -37,14 +37,22 @@ export class ValueArena {
 
   view(address: number): Uint8Array {
     const buffer = this.#buffers[Math.floor(address / CHUNK_BYTES_MAX)]!
-    return new Uint8Array(buffer, (address & POSITION_MASK) + LENGTH_SIZE, this.#lengthAt(address))
+    return new Uint8Array(buffer, (address & POSITION_MASK) + LENGTH_SIZE, this.lengthAt(address))
+  }
+
+  copy(address: number, target: Uint8Array, at: number): void {
+    const length = this.lengthAt(address)
+    const chunk = this.#chunks[Math.floor(address / CHUNK_BYTES_MAX)]!
+    const start = (address & POSITION_MASK) + LENGTH_SIZE
+    if (length > RANGE_LOOP_BYTES_MAX) target.set(this.view(address), at)
+    else for (let index = 0; index < length; index++) target[at + index] = chunk[start + index]!
   }
 
   release(address: number): void {
-    this.liveBytes -= LENGTH_SIZE + this.#lengthAt(address)
+    this.liveBytes -= LENGTH_SIZE + this.lengthAt(address)
   }
 
-  #lengthAt(address: number): number {
+  lengthAt(address: number): number {
     return readInt32(this.#chunks[Math.floor(address / CHUNK_BYTES_MAX)]!, address & POSITION_MASK)
   }
 
