@@ -282,6 +282,41 @@ test.skipIf(!findPostgres())(
   },
 )
 
+test.skipIf(!findPostgres())('a team runs and edits a live view with the permissions of the manual', SLOW, async () => {
+  const { site, ottla, call } = await startShared()
+  const server = await startPostgres()
+  onTestFinished(() => server.stop())
+  await server.sql('postgres', 'CREATE DATABASE reports')
+  await server.sql(
+    'postgres',
+    "CREATE TABLE orders (id int PRIMARY KEY, item text); INSERT INTO orders VALUES (1, 'pen'), (2, 'pen')",
+  )
+  const urlOf = (name) =>
+    `postgresql://${server.user}:${encodeURIComponent(server.password)}@127.0.0.1:${server.port}/${name}`
+  const file = join(site, 'kafka.yaml')
+  const declare = (filter, sync = 'shop') => {
+    const query = `SELECT item, count(*) AS orders FROM orders WHERE ${filter} GROUP BY item`
+    const syncs = { [sync]: { from: urlOf('postgres'), source: connectorLoginOf('shop') } }
+    writeFileSync(file, JSON.stringify({ syncs, views: { shop_items: { query, to: urlOf('reports') } } }))
+  }
+  for (const [filter, count] of [
+    ['id > 0', 2],
+    ['id > 1', 1],
+  ]) {
+    declare(filter)
+    await ottla('apply', file, '--yes')
+    await eventually(async () =>
+      expect(String(await server.sql('reports', "SELECT item || '=' || orders FROM shop_items"))).toContain(
+        `pen=${count}`,
+      ),
+    )
+  }
+  expect(await call('bank', 'sql', 'POST', '/ksql', { ksql: 'DESCRIBE TABLES;' })).toMatch(/^200 (?!.*shop)/is)
+  expect(await call('bank', 'connect', 'GET', '/connectors')).toBe('200 []')
+  declare('id > 1', 'other')
+  await expect(ottla('plan', file)).rejects.toThrow('exists for another sync')
+})
+
 test('a team registers a schema without a topic in the console, but only within its prefix', SLOW, async () => {
   const { node } = await startShared()
   const url = `http://${node.addressOf('console')}/api`

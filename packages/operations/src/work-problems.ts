@@ -45,7 +45,8 @@ export function unknownProblem(name: string, error: unknown): WorkProblem {
 export function gapProblem({ service, owner, id, code, message, firstMs }: OpenGap): WorkProblem {
   const sync = service === 'connect' ? parseSyncName(owner) : undefined
   // Acknowledging would leave the view or its copy without some rows.
-  const isOfView = /^(view-\w+-sink|VIEW_\w+_\d+)$/.test(owner) && !['TABLE_BLOCKED', 'TYPE_REPLACED'].includes(code)
+  const isOfView =
+    /^(view\.[\w-]+\.\w+-sink|VIEW_\w+_\d+)$/.test(owner) && !['TABLE_BLOCKED', 'TYPE_REPLACED'].includes(code)
   return {
     problem: 'gap',
     kind: sync ? 'sync' : GAP_OWNERS[service],

@@ -124,11 +124,11 @@ export function jdbcSinkSettings(name: string, { jdbcUrl, user, password }: Data
 }
 
 /** A live view's topic has the form of one table of a sync. */
-export function viewSinkSettings(view: string, to: DatabaseAddress): Properties {
+export function viewSinkSettings(view: string, topic: string, to: DatabaseAddress): Properties {
   const { 'topics.regex': _, ...settings } = jdbcSinkSettings(view, to)
   return {
     ...settings,
-    topics: `view.${view}`,
+    topics: topic,
     'collection.name.format': view,
     defaults: 'safe-v2',
     'task.on.gap': 'continue',

@@ -87,9 +87,9 @@ export function createDatabases({ variables, kafka, describeCatalog }: Environme
       return withConnection(from, readViewCatalog)
     },
 
-    planViewSink(view: string, url: string) {
+    planViewSink(view: string, topic: string, url: string) {
       const to = parse(url)
-      return { config: viewSinkSettings(view, to) as Settings, target: placeOf(to) }
+      return { config: viewSinkSettings(view, topic, to) as Settings, target: placeOf(to) }
     },
 
     async inspectViewTarget(view: string, url: string) {

@@ -32,17 +32,19 @@ export interface Databases {
   /** Returns the settings and tables of a PostgreSQL database, in the form in which the SQL server plans a view. */
   describeSource(url: string): Promise<{ readonly database: object; readonly tables: readonly TableName[] }>
   /** `target` names the database without its login. */
-  planViewSink(view: string, url: string): { readonly config: Settings; readonly target: string }
+  planViewSink(view: string, topic: string, url: string): { readonly config: Settings; readonly target: string }
   inspectViewTarget(
     view: string,
     url: string,
   ): Promise<{ readonly problems: readonly string[]; readonly hasTable: boolean }>
 }
 
-export const viewSinkOf = (view: string) => `view-${view}-sink`
+/** The names of a view's parts contain that of its sync, so that one prefix in an ACL covers the views of a team. */
+export const viewTopicOf = (sync: string, view: string) => `view.${sync}.${view}`
+export const viewSinkOf = (sync: string, view: string) => `${viewTopicOf(sync, view)}-sink`
 
 export function isViewSink(name: string, { topics = '' }: Settings): boolean {
-  return topics.startsWith('view.') && name === viewSinkOf(topics.slice('view.'.length))
+  return topics.startsWith('view.') && name === `${topics}-sink`
 }
 
 /** Returns the names of the settings that differ. A worker adds the connector's name. */

@@ -3,7 +3,18 @@ import { UsageError } from '@ottla/record-io'
 import { aclResources, type Needs } from './acl-rules.ts'
 
 /** The starts of the names that Ottla's services and tools use, and of those that follow `connect-` in a group. */
-const RESERVED = ['_', 'connect-', 'schema-registry', 'default_', 'ottla-', 'sync.', 'sync-', 'table-', 'cluster-']
+const RESERVED = [
+  '_',
+  'connect-',
+  'schema-registry',
+  'default_',
+  'ottla-',
+  'sync.',
+  'sync-',
+  'view.',
+  'table-',
+  'cluster-',
+]
 const WORKER_GROUP = 'connect-cluster'
 
 function checkPrefix(prefix: string): string {
@@ -22,8 +33,8 @@ export function listTeamNeeds(prefix: string): Needs {
   const name = checkPrefix(prefix).slice(0, -1)
   const derived = (starts: readonly string[]) => starts.map((start) => start + prefix)
   const prefixed = {
-    topic: [prefix, `sync.${name}.`],
-    group: derived(['', 'connect-', 'ottla-replay:', 'ottla-copy.']),
+    topic: [prefix, `sync.${name}.`, `view.${name}.`],
+    group: [...derived(['', 'connect-', 'ottla-replay:', 'ottla-copy.']), `connect-view.${name}.`],
     transactionalId: derived(['', `${WORKER_GROUP}-`]),
   }
   const ofSync = {
@@ -53,7 +64,10 @@ export function listServiceNeeds(prefixes: readonly string[], sqlServiceId = 'de
     group: [sql, 'connect-'],
     transactionalId: [sql, 'schema-registry-', `${WORKER_GROUP}-`],
   }
-  const ofTeams = prefixes.flatMap((prefix) => [checkPrefix(prefix), `sync.${prefix.slice(0, -1)}.`])
+  const ofTeams = prefixes.flatMap((prefix) => [
+    checkPrefix(prefix),
+    ...['sync', 'view'].map((kind) => `${kind}.${prefix.slice(0, -1)}.`),
+  ])
   return [
     [[...aclResources(own, 'literal'), ...aclResources(ownPrefixes, 'prefixed')], ['all']],
     [aclResources({ topic: ofTeams }, 'prefixed'), ['read', 'write', 'describe-configs']],

@@ -30,6 +30,7 @@ function parseViewRequest({ name: sqlName, request: json }: ViewStatement): View
     if (texts.some((text) => typeof text !== 'string')) throw new TypeError('a name or a text is not a string')
     if (!/^[a-z_][a-z\d_]{0,49}$/.test(name) || toSqlName(name) !== sqlName)
       throw new TypeError('the name is not valid')
+    if (!/^[a-z][a-z\d_-]{0,39}$/.test(sync)) throw new TypeError('the name of the sync is not valid')
     if (tables.some(({ start = 0 }) => !Number.isSafeInteger(start) || start < 0))
       throw new TypeError('a start is not an offset')
     return request
@@ -47,7 +48,13 @@ export function planNamedView(statement: ViewStatement, context: PlanContext): P
     throw new SqlError('already-exists', `A stream, table or view named ${formatName(name)} exists already.`, {
       hint: 'Drop it first, or choose another name.',
     })
-  return planLiveView(parseViewRequest(statement), context)
+  const request = parseViewRequest(statement)
+  // Its topic has the name of the sync.
+  if (old !== undefined && old.view!.sync !== request.sync)
+    throw new SqlError('unsupported', `The view ${request.name} exists for another sync, and cannot move.`, {
+      hint: 'Remove it first, or choose another name.',
+    })
+  return planLiveView(request, context)
 }
 
 export async function prepareLiveView(

@@ -80,7 +80,7 @@ export function checkSyncs(declaration: Declaration): void {
       throw new InputError(`${at()}: nothing reads the sync ${name}; give it a target with to, or declare a view`)
   const owned = [
     ...[...syncs.keys()].flatMap((name) => [`sync-${name}-source`, `sync-${name}-sink`]),
-    ...[...views.keys()].map(viewSinkOf),
+    ...[...views.keys()].map((view) => viewSinkOf(syncOf(declaration, view), view)),
   ]
   const taken = owned.find((name) => connectors.has(name))
   if (taken !== undefined)

@@ -1,7 +1,7 @@
 import { messageOf } from '@ottla/platform'
 import { readTableOffsets, stopConnector } from '../../sync-reads.ts'
 import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Services, type Step } from '../adapter.ts'
-import { listChangedSettings, type Settings, type TableName, viewSinkOf } from '../databases.ts'
+import { listChangedSettings, type Settings, type TableName, viewSinkOf, viewTopicOf } from '../databases.ts'
 import type { Declaration } from '../declaration.ts'
 import { syncOf } from '../file/declare-sync.ts'
 import { topicNamed } from '../graph.ts'
@@ -48,12 +48,17 @@ type ViewState = { readonly tables: readonly string[] } & (
 )
 
 export interface ViewsState {
-  /** The query of each view that the server has. */
-  readonly existing: ReadonlyMap<string, string>
+  /** The views that the server has. */
+  readonly existing: ReadonlyMap<string, { readonly sync: string; readonly query: string }>
   readonly declared: ReadonlyMap<string, ViewState>
 }
 
-type Work = (PlannedView & { readonly builds: boolean; readonly changesSink: boolean }) | undefined
+type Change = PlannedView & { readonly builds: boolean; readonly changesSink: boolean }
+/** A deletion needs only the name of the view's sync. */
+type Work = Change | string
+
+/** A view's sink logs in to the brokers as its sync does. */
+const LOGIN_SETTING = /^(producer|consumer|admin)\.override\.(sasl|security|ssl)\./
 
 const labelOf = ({ schema, name }: TableName) => `${schema}.${name}`
 const sqlNameOf = (view: string) => quoteName(view.toUpperCase())
@@ -72,9 +77,9 @@ export const views: Adapter<ViewsState, Work> = {
   alsoNeeds: ['connect', 'databases'],
 
   async read(services, declaration) {
-    type Described = { sourceDescriptions: { view?: { name: string; query: string } }[] }
+    type Described = { sourceDescriptions: { view?: { name: string; sync: string; query: string } }[] }
     const [{ sourceDescriptions }] = (await services.sql!.execute('DESCRIBE TABLES;')) as [Described]
-    const existing = new Map(sourceDescriptions.flatMap(({ view }) => (view ? [[view.name, view.query] as const] : [])))
+    const existing = new Map(sourceDescriptions.flatMap(({ view }) => (view ? [[view.name, view] as const] : [])))
     const declared = new Map<string, ViewState>()
     for (const name of declaration.views.keys()) {
       try {
@@ -98,7 +103,7 @@ export const views: Adapter<ViewsState, Work> = {
       const [isNewSink, stop] = [sink.wanted && !sink.current, current?.problem ?? copyProblem]
       const builds = !current?.isSame || stop !== undefined || isNewSink === true
       const differences: Difference[] = []
-      const old = existing.get(name)
+      const old = existing.get(name)?.query
       if (old !== undefined && !current?.isSame && old !== query)
         differences.push({ field: 'query', from: shown === query ? inOneLine(old) : undefined, to: inOneLine(shown) })
       if (old === undefined) differences.push({ field: 'key', to: preview.key.join(', ') || 'none' })
@@ -122,10 +127,10 @@ export const views: Adapter<ViewsState, Work> = {
   },
 
   undeclared(declaration, { existing }) {
-    return [...existing.keys()]
-      .filter((name) => !declaration.views.has(name))
-      .map((name) => ({
-        step: deletionOf(name, undefined, 'its lookups fail, and its table in a target is no longer updated'),
+    return [...existing]
+      .filter(([name]) => !declaration.views.has(name))
+      .map(([name, { sync }]) => ({
+        step: deletionOf(name, sync, 'its lookups fail, and its table in a target is no longer updated'),
         names: [name],
       }))
   },
@@ -134,13 +139,14 @@ export const views: Adapter<ViewsState, Work> = {
     return [...new Set([...existing.keys(), ...declaration.views.keys()])].map((name) => ({
       name,
       reads: declaration.views.has(name) ? [{ kind: 'sync', name: syncOf(declaration, name) }] : [],
-      writes: [topicNamed(`view.${name}`)],
+      writes: [topicNamed(viewTopicOf(existing.get(name)?.sync ?? syncOf(declaration, name), name))],
     }))
   },
 
   async check(services, steps, context) {
     for (const { name: view, at, work } of steps) {
-      const [name, wanted] = [viewSinkOf(view), work?.changesSink && work.sink.wanted]
+      if (typeof work === 'string') continue
+      const [name, wanted] = [viewSinkOf(work.request.sync, view), work.changesSink && work.sink.wanted]
       if (wanted)
         await validateConnector(services, { name, at, config: { ...wanted, name } }, { ...context, warn() {} })
     }
@@ -149,11 +155,16 @@ export const views: Adapter<ViewsState, Work> = {
   async apply(services, steps, report) {
     // All queries are started first, so that they catch up at the same time.
     const started: Step<Work>[] = []
-    const start = ({ name, work }: Step<Work>) => (work ? startView(services, name, work) : deleteView(services, name))
+    const start = ({ name, work }: Step<Work>) =>
+      typeof work === 'string' ? deleteView(services, name, work) : startView(services, name, work)
     await inTurn(steps, start, (step, error) =>
       error === undefined ? started.push(step as Step<Work>) : report(step, error),
     )
-    await inTurn(started, async ({ name, work }) => work && untilRebuilt(services, name.toUpperCase()), report)
+    await inTurn(
+      started,
+      async ({ name, work }) => (typeof work === 'string' ? undefined : untilRebuilt(services, name.toUpperCase())),
+      report,
+    )
   },
 
   describe({ existing }, findings) {
@@ -176,8 +187,13 @@ async function planView(services: Services, declaration: Declaration, name: stri
     ...(text.includes(table.name.toLowerCase().replaceAll('"', '""')) ? table : { ...table, columns: [] }),
     topic: offsets?.get(labelOf(table))?.topic ?? `sync.${sync}.${labelOf(table)}`.replace(/[^\w.-]/g, '_'),
   }))
-  const { config: wanted, target } =
-    to === undefined ? { config: undefined, target: undefined } : databases.planViewSink(name, to)
+  const { config, target } =
+    to === undefined
+      ? { config: undefined, target: undefined }
+      : databases.planViewSink(name, viewTopicOf(sync, name), to)
+  const login = Object.entries(source).filter(([setting]) => LOGIN_SETTING.test(setting))
+  const wanted = config && { ...config, ...Object.fromEntries(login) }
+  const connector = viewSinkOf(sync, name)
   const placeholder = source['unavailable.value.placeholder'] ?? '__debezium_unavailable_value'
   const request = { name, sync, query, key, target, placeholder, database, tables }
   const response = await unlessUnknown<{ preview: Preview }>(
@@ -187,15 +203,13 @@ async function planView(services: Services, declaration: Declaration, name: stri
   if (response === undefined) throw new Error('the SQL server does not know live views; upgrade it')
   const { preview } = response
   const used = tables.filter((table) => preview.tables.some((one) => labelOf(one) === labelOf(table)))
-  const current = listed[viewSinkOf(name)]?.info.config
+  const current = listed[connector]?.info.config
   const isMoved =
     wanted !== undefined && wanted['connection.url']!.split('?')[0] !== current?.['connection.url']?.split('?')[0]
   const isChanged = to !== undefined && listChangedSettings(current ?? {}, wanted!).length > 0
   const inspected = isChanged ? await databases.inspectViewTarget(name, to) : undefined
   const gaps =
-    current && wanted
-      ? [...(await connect.stoppedTables(viewSinkOf(name))), ...(await connect.gaps(viewSinkOf(name)))]
-      : []
+    current && wanted ? [...(await connect.stoppedTables(connector)), ...(await connect.gaps(connector))] : []
   const lost = gaps.find(({ code, isCertain }) => isCertain && code !== 'TABLE_BLOCKED' && code !== 'TYPE_REPLACED')
   return {
     request: { ...request, tables: used },
@@ -222,9 +236,9 @@ async function readEnds({ client: { admin } }: Services, topics: readonly string
 async function startView(
   services: Services,
   name: string,
-  { request, preview: { current }, ends, sink, builds, changesSink }: NonNullable<Work>,
+  { request, preview: { current }, ends, sink, builds, changesSink }: Change,
 ): Promise<void> {
-  const [sql, connect, connector] = [services.sql!, apiOf(services), viewSinkOf(name)]
+  const [sql, connect, connector] = [services.sql!, apiOf(services), viewSinkOf(request.sync, name)]
   if (builds) {
     if (current?.phase === 'building' || current?.phase === 'draining') await sql.execute(`TERMINATE ${current.id};`)
     else if (current?.phase !== undefined) await untilRebuilt(services, name.toUpperCase())
@@ -239,8 +253,8 @@ async function startView(
 }
 
 /** A later view of this name has a new topic, so the sink's offsets go too. */
-async function deleteView(services: Services, name: string): Promise<void> {
-  const [connect, connector] = [apiOf(services), viewSinkOf(name)]
+async function deleteView(services: Services, name: string, sync: string): Promise<void> {
+  const [connect, connector] = [apiOf(services), viewSinkOf(sync, name)]
   if (services.connect !== undefined && (await connect.names()).includes(connector)) {
     await stopConnector(connect, services.client.clock, connector)
     await connect.resetOffsets(connector)

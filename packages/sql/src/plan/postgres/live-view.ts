@@ -105,7 +105,7 @@ function plan(request: ViewRequest, context: PlanContext): PlannedView {
       type: storedTypeOf(column.type),
       ...(keyIndexes.includes(index) ? { role: 'key', isAlsoInValue: true } : { role: 'value' }),
     })),
-    topic: `view.${name}`,
+    topic: `view.${sync}.${name}`,
     keyFormat: JSON_FORMAT,
     valueFormat: JSON_FORMAT,
     isReadOnly: false,

@@ -155,7 +155,7 @@ export const liveView: Job = {
     'broker-away': cell(takeAway('broker', /broker/)),
     'registry-away': 'It uses no registry.',
     'source-away': cell(takeAway('source', /source.*(database|PostgreSQL)/)),
-    'target-away': cell(takeAway('target', /view-revenue-sink.*(database|PostgreSQL)/)),
+    'target-away': cell(takeAway('target', /view\.shop\.revenue-sink.*(database|PostgreSQL)/)),
     'store-away': 'It uses no object store.',
     'long-outage': cell(takeAway('broker', /broker/, LONG_OUTAGE_MS)),
     kill: cell(killEach),
