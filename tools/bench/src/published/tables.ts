@@ -92,6 +92,18 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
       'in and out at once, ottla': 'Produce and consume together',
     },
   },
+  queue: {
+    args: ['queue'],
+    columns: {
+      'Jobs/s': own('jobsPerSecond'),
+      'Rate ratio': ratio('jobsPerSecond'),
+      'Jobs per CPU s': own('perCpuSecond'),
+      'CPU ratio': ratio('perCpuSecond'),
+      'p99 ms': own('p99Ms'),
+      'p99 ms, peer': peer('p99Ms'),
+      ...memory('serverMb'),
+    },
+  },
   streams: {
     args: [
       'streams',
@@ -113,6 +125,14 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
       'CPU ratio': ratio('cpuPerMillion'),
       ...memory('peakMb'),
       ...jit,
+    },
+  },
+  'streams-calls': {
+    args: ['streams', '--peer', 'kafka-streams', ...KAFKA_VERSION, '--records', '1', '--only', 'calls', 'timers'],
+    columns: {
+      'Records/s': own('recordsPerSecond'),
+      'Records/s, peer': peer('recordsPerSecond'),
+      ...memory('peakMb'),
     },
   },
   sql: {
