@@ -236,6 +236,8 @@ export class CdcTask implements SourceTask {
   async #connect(): Promise<Connections> {
     const connections: Connections = { session: await openSession(this.#parts), slotLsn: 0n }
     this.#connections = connections
+    // A stop closes only a connection that is open. Whoever has stopped the task may be dropping its slot by now.
+    this.#context.signal.throwIfAborted()
     await (this.#plan.streams ? this.#prepareSlot(connections) : this.#beginSnapshot(connections))
     return connections
   }

@@ -67,6 +67,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     settings: Record<string, string> = {},
     offset: SourcePosition | null = null,
     logger = sourceContext().logger,
+    signal = new AbortController().signal,
   ): Promise<SourceTask> {
     const { port, user, password } = database.server!
     const properties = {
@@ -83,10 +84,24 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     }
     stored = offset
     tasks.push(
-      await postgresCdc.startTask(properties, sourceContext({ properties, logger, offsetOf: async () => stored })),
+      await postgresCdc.startTask(
+        properties,
+        sourceContext({ properties, logger, signal, offsetOf: async () => stored }),
+      ),
     )
     return tasks.at(-1)!
   }
+
+  it('creates neither a publication nor a slot if it is stopped while it connects', async () => {
+    await sql('CREATE TABLE unwanted (id int PRIMARY KEY)')
+    const stopping = new AbortController()
+    const settings = { 'publication.name': 'unwanted', 'publication.autocreate.mode': 'filtered' }
+    const starting = start('unwanted', settings, null, undefined, stopping.signal)
+    stopping.abort()
+    await starting
+    expect(await sql("SELECT pubname FROM pg_publication WHERE pubname = 'unwanted'")).toEqual([])
+    expect(await slotValue('slot_name')).toBeUndefined()
+  })
 
   it('takes a read-only incremental snapshot in which a change replaces its row, and sends notifications', async () => {
     await sql(`CREATE TABLE viewed (id int PRIMARY KEY, n int); INSERT INTO viewed SELECT generate_series(1, 3);
