@@ -25,7 +25,20 @@ const listRoutesInto = (file) => `
 
 const preview = (text: string, schemas: object[] = []) =>
   `PREVIEW '${JSON.stringify({ statements: [{ text }], topics: [], schemas }).replaceAll("'", "''")}'`
+/** The client describes the tables of a live view, so it can name any topic. */
+const liveView = (verb: string, name: string, sync: string, topic: string) => {
+  const database = { version: 17, timeZone: 'UTC', sortsBytes: true, cases: 'ascii', searchPath: ['public'], enums: [] }
+  const tables = [{ schema: 'public', name: 't', topic, key: ['n'], columns: [{ name: 'n', type: 'integer' }] }]
+  const request = { name, sync, query: 'SELECT n FROM t', placeholder: '?', database, tables }
+  return `${verb} VIEW ${name} '${JSON.stringify(request)}'`
+}
 const STATEMENTS = [
+  liveView('PREVIEW', 'own', 'hr', 'hr.staff'),
+  ...['PREVIEW', 'APPLY'].flatMap((verb) => [
+    liveView(verb, 'spy', 'hr', 'shop.orders'),
+    liveView(verb, 'spy', 'shop', 'hr.staff'),
+    liveView(verb, 'orders', 'hr', 'hr.staff'),
+  ]),
   preview("CREATE OR REPLACE STREAM orders (n INT) WITH (KAFKA_TOPIC='hr.staff', FORMAT='JSON');"),
   preview("CREATE OR REPLACE STREAM staff WITH (KAFKA_TOPIC='shop.orders', VALUE_FORMAT='AVRO');"),
   preview('CREATE OR REPLACE STREAM staff AS SELECT * FROM orders;'),
