@@ -1,28 +1,33 @@
-import { callerRestrictions, readKeystore } from '@ottla/app-kit/confluent-settings'
+import { callerRestrictions } from '@ottla/app-kit/confluent-settings'
 import { UsageError } from '@ottla/app-kit/user-errors'
-import type { TlsIdentity } from '@ottla/platform'
+import { type FileTls, readFileTls } from './file-tls.ts'
 import type { SchemaRegistryPlace } from './open-registry.ts'
 
 type Settings = ReadonlyMap<string, string>
-type Flags = Pick<SchemaRegistryPlace, 'users' | 'kafkaLogins' | 'tokenKeys' | 'tlsCertificate'>
+type Flags = Pick<SchemaRegistryPlace, 'users' | 'kafkaLogins' | 'tokenKeys' | 'tlsCertificate' | 'tlsAuthority'>
 
 /**
  * Prevents `ottla schema-registry start` from serving without the authentication or encryption that its settings file
- * asks for. Returns the key store's identity if the file has an `https` listener and the flags give no certificate.
+ * asks for. Returns the file's own TLS if the file has an `https` listener and the flags give no certificate.
  */
 export async function enforceFileSecurity(
   settings: Settings,
   flags: Flags,
   hasListenFlag: boolean,
-): Promise<TlsIdentity | undefined> {
+): Promise<FileTls | undefined> {
   const isHttps = /^\s*https:/.test(settings.get('listeners') ?? '')
-  const restriction = findRestriction(settings, isHttps || flags.tlsCertificate !== undefined)
-  if (restriction !== undefined && !flags.kafkaLogins && flags.users === undefined && flags.tokenKeys === undefined) {
+  const hasLogins = flags.kafkaLogins || flags.users !== undefined || flags.tokenKeys !== undefined
+  const hasKeystore = isHttps && !hasListenFlag && flags.tlsCertificate === undefined
+  // A login takes the place of the file's restrictions, and its callers may have no certificates.
+  const tls = hasKeystore ? await readFileTls(settings, !hasLogins && flags.tlsAuthority === undefined) : undefined
+  const others = new Map([...settings].filter(([name]) => !tls?.honoured.includes(name)))
+  const restriction = findRestriction(others, isHttps || flags.tlsCertificate !== undefined)
+  if (restriction !== undefined && !hasLogins) {
     throw new UsageError(
       `${restriction}=${settings.get(restriction)} restricts callers in a way that this registry does not support. Add --users or --token-keys or --kafka-logins, or remove the setting to let everyone in`,
     )
   }
-  return isHttps && !hasListenFlag && flags.tlsCertificate === undefined ? readKeystore(settings) : undefined
+  return tls
 }
 
 /** Returns the name of a setting with which Confluent's registry would reject some callers. */

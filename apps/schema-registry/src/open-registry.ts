@@ -2,7 +2,7 @@ import { addressOf, parseListenAddress } from '@ottla/app-kit/listen-address'
 import type { RunningServer } from '@ottla/app-kit/running-server'
 import { InputError, UsageError } from '@ottla/app-kit/user-errors'
 import { type ClientOptions, connect } from '@ottla/client'
-import { type Logger, NetworkError, type TlsIdentity } from '@ottla/platform'
+import { type Logger, NetworkError } from '@ottla/platform'
 import { NodeClock } from '@ottla/platform/node'
 import {
   BrokerAclsError,
@@ -12,6 +12,7 @@ import {
   UsersFileError,
 } from '@ottla/schema-registry'
 import { fetchSchemaFrom } from './fetch-schema.ts'
+import type { FileTls } from './file-tls.ts'
 import { securityOf, watchUsers } from './registry-security.ts'
 import { type TokenOptions, tokenLoginOf } from './token-login.ts'
 
@@ -30,8 +31,8 @@ export interface SchemaRegistryPlace extends TokenOptions {
   readonly tlsCertificate?: string
   readonly tlsKey?: string
   readonly tlsAuthority?: string
-  /** A TLS identity from a key store, used instead of the PEM files. */
-  readonly tls?: TlsIdentity
+  /** The TLS of a key store, used instead of the PEM files. */
+  readonly fileTls?: FileTls['options'] | undefined
   readonly isEligible?: boolean
 }
 
@@ -45,7 +46,7 @@ export async function openRegistry(
   const listeners = [parseAddress('--listen', listen)]
   const advertised = advertise === undefined ? undefined : parseAddress('--advertise', advertise)
   const secured = {
-    ...(options.tls && { tls: options.tls }),
+    ...options.fileTls,
     ...securityOf(options),
     ...chooseLogins(options, { ...kafka, logger }),
   }

@@ -1,5 +1,4 @@
 import { type ClusterAccess, clientOptionsOf } from '@ottla/app-kit/cluster-access'
-import { KEYSTORE_SETTING } from '@ottla/app-kit/confluent-settings'
 import { limitHeapGrowth } from '@ottla/app-kit/heap-growth'
 import { createProcessLogger } from '@ottla/app-kit/log-level'
 import { readSettingsFile } from '@ottla/app-kit/settings-file'
@@ -24,9 +23,9 @@ export async function runSchemaRegistry(
   const settings = file === undefined ? new Map<string, string>() : readSettingsFile(file).entries
   const { client: kafka, ignored: unread, ...place } = parseRegistrySettings(settings, file)
   const tls = await enforceFileSecurity(settings, given, isGiven('listen'))
-  const ignored = unread.filter((name) => tls === undefined || !KEYSTORE_SETTING.test(name))
+  const ignored = unread.filter((name) => !tls?.honoured.includes(name))
   const fromFile = Object.fromEntries(Object.entries(place).filter(([name]) => !isGiven(name)))
-  const options = { ...given, ...fromFile, ...(tls && { tls }) }
+  const options = { ...given, ...fromFile, fileTls: tls?.options }
   const { bootstrapServers, ...access } = kafka
   const servers = given.bootstrapServer === null && bootstrapServers !== undefined ? { bootstrapServers } : {}
   const logger = createProcessLogger()

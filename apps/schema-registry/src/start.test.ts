@@ -1,5 +1,9 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { createLogger } from '@ottla/platform/node'
-import { expect, it } from 'vitest'
+import { TestAuthority } from '@ottla/platform/testing'
+import { expect, it, onTestFinished } from 'vitest'
 import { enforceFileSecurity } from './file-security.ts'
 import { startRegistry } from './start.ts'
 
@@ -22,9 +26,15 @@ it.each([
 const https = { listeners: 'https://127.0.0.1:8081' }
 const extension = 'resource.extension.class'
 
+it('does not start without the client certificates that a file requires, if a flag replaces its key store', async () => {
+  const settings = new Map(Object.entries({ ...https, 'ssl.client.auth': 'true' }))
+  await expect(enforceFileSecurity(settings, { tlsCertificate: 'cert.pem' }, false)).rejects.toThrow(
+    'ssl.client.auth=true restricts callers',
+  )
+})
+
 it.each<[Record<string, string>, string]>([
   [{ 'authentication.method': 'BASIC' }, 'Add --users or --token-keys'],
-  [{ ...https, 'ssl.client.auth': 'true' }, 'ssl.client.auth=true restricts callers'],
   [{ [extension]: 'com.example.SecurityResourceExtension' }, 'restricts callers'],
   [https, 'an https listener needs ssl.keystore.location'],
 ])('the command does not start from a file with %j', async (settings, message) => {
@@ -38,4 +48,32 @@ it.each<[Record<string, string>, object, boolean]>([
   [https, {}, true],
 ])('the command starts from a file with %j, the flags %j and --listen: %s', async (settings, flags, hasListen) => {
   await expect(enforceFileSecurity(new Map(Object.entries(settings)), flags, hasListen)).resolves.toBeUndefined()
+})
+
+it.each([
+  ['ssl.client.auth', 'true'],
+  ['ssl.client.authentication', 'REQUIRED'],
+])('requires client certificates with %s=%s, unless logins replace that', async (name, value) => {
+  const folder = mkdtempSync(join(tmpdir(), 'ottla-registry-'))
+  onTestFinished(() => rmSync(folder, { recursive: true }))
+  const authority = new TestAuthority()
+  const { certificate, key } = authority.issue({ name: 'registry', hosts: ['127.0.0.1'] })
+  writeFileSync(join(folder, 'keys.pem'), key + certificate)
+  writeFileSync(join(folder, 'trust.pem'), authority.certificate)
+  const settings = new Map(
+    Object.entries({ ...https, [name]: value, 'ssl.keystore.location': join(folder, 'keys.pem') }),
+  )
+  await expect(enforceFileSecurity(settings, {}, false)).rejects.toThrow(`${name} needs ssl.truststore.location`)
+
+  settings.set('ssl.truststore.location', join(folder, 'trust.pem'))
+  expect(await enforceFileSecurity(settings, {}, false)).toMatchObject({
+    options: { requiresClientCertificates: true, authorities: expect.stringContaining(authority.certificate.trim()) },
+    honoured: ['ssl.keystore.location', 'ssl.truststore.location', name],
+  })
+  expect((await enforceFileSecurity(settings, { users: 'users.txt' }, false)).honoured).toEqual([
+    'ssl.keystore.location',
+  ])
+  const waitForKafka = () => Promise.reject(new Error('the settings were accepted'))
+  const logger = createLogger({ level: 'silent' })
+  await expect(startRegistry({ settings, env: {}, logger, waitForKafka })).rejects.toThrow('were accepted')
 })

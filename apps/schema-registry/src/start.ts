@@ -1,16 +1,12 @@
 import { LOCAL_BROKER } from '@ottla/app-kit/cluster-access'
-import {
-  callerRestrictions,
-  KEYSTORE_SETTING,
-  readKeystore,
-  rejectRestrictions,
-} from '@ottla/app-kit/confluent-settings'
+import { callerRestrictions, rejectRestrictions } from '@ottla/app-kit/confluent-settings'
 import { defaultHost } from '@ottla/app-kit/environment'
 import { addDefaults, takeOptions } from '@ottla/app-kit/given-settings'
 import { addJaasClientLogin } from '@ottla/app-kit/jaas-login'
 import type { RunningServer } from '@ottla/app-kit/running-server'
 import type { StartContext } from '@ottla/app-kit/serve-app'
 import { UsageError } from '@ottla/app-kit/user-errors'
+import { readFileTls } from './file-tls.ts'
 import { openRegistry } from './open-registry.ts'
 import { parseRegistrySettings } from './registry-file.ts'
 
@@ -42,8 +38,10 @@ export async function startRegistry({ settings, env, logger, waitForKafka }: Sta
   })
   if (compatProfile !== '7' && compatProfile !== '8')
     throw new UsageError(`compat.profile=${compatProfile}: expected 7 or 8`)
+  const hasKeystore = /^\s*https:/.test(settings.get('listeners') ?? '') && options.tlsCertificate === undefined
+  const tls = hasKeystore ? await readFileTls(settings, options.tlsAuthority === undefined) : undefined
   rejectRestrictions(
-    settings,
+    new Map([...settings].filter(([name]) => !tls?.honoured.includes(name))),
     restrictions,
     'this registry does not support. Use the settings kafka.logins, users or token.keys instead',
   )
@@ -55,12 +53,10 @@ export async function startRegistry({ settings, env, logger, waitForKafka }: Sta
   const { port = '8081' } = takeOptions(settings, { port: 'string' })
   addDefaults(settings, [['listeners', `http://${defaultHost(env)}:${port}`]])
   addJaasClientLogin(settings, ['kafkastore.'], env)
-  const hasKeystore = /^\s*https:/.test(settings.get('listeners')!) && options.tlsCertificate === undefined
-  const tls = hasKeystore ? await readKeystore(settings) : undefined
   const { client, ignored, ...place } = parseRegistrySettings(settings)
-  const unused = ignored.filter((name) => !restrictions.has(name) && !(hasKeystore && KEYSTORE_SETTING.test(name)))
+  const unused = ignored.filter((name) => !restrictions.has(name) && !tls?.honoured.includes(name))
   if (unused.length > 0) logger.warn({ settings: unused }, 'this registry ignores some settings')
   const defaults = { listen: '', topic: '_schemas', group: 'schema-registry', compatProfile } as const
   const kafka = { 'client.id': 'schema-registry', bootstrapServers: LOCAL_BROKER, ...client }
-  return waitForKafka(() => openRegistry({ ...defaults, ...place, ...options, ...(tls && { tls }) }, kafka, logger))
+  return waitForKafka(() => openRegistry({ ...defaults, ...place, ...options, fileTls: tls?.options }, kafka, logger))
 }

@@ -75,6 +75,8 @@ export interface SchemaRegistryServerOptions {
   readonly tls?: TlsIdentity
   /** The CA certificates, in PEM format, to trust for other registry nodes. Defaults to the well-known CAs. */
   readonly authorities?: string
+  /** Serves only callers with a certificate from `authorities`. A node shows its own when it forwards a write. */
+  readonly requiresClientCertificates?: boolean
   readonly clock: Clock
   readonly logger: Logger
 }
@@ -93,6 +95,9 @@ export class SchemaRegistryServer {
   static async start(options: SchemaRegistryServerOptions): Promise<SchemaRegistryServer> {
     const { clock, logger, listeners, tls, topic = '_schemas', groupId = 'schema-registry' } = options
     const { keysTopic = '_dek_registry_keys', keyServices = {}, kafkaLogins } = options
+    const { authorities, requiresClientCertificates = false } = options
+    if (requiresClientCertificates && (tls === undefined || authorities === undefined))
+      throw new TypeError('requiresClientCertificates needs tls and authorities')
     const users = await accessOf(options)
     if (users !== undefined && options.authenticate !== undefined) {
       throw new TypeError('authenticate cannot be combined with usersFile or tokens')
@@ -107,7 +112,12 @@ export class SchemaRegistryServer {
     const registry = await SchemaRegistry.open({ ...options, topic, keysTopic })
     try {
       const sharedKeys = new SharedKeys(keyServices, new NodeRandom())
-      const forwarding = new Forwarding({ registry, clock, authorities: options.authorities })
+      const forwarding = new Forwarding({
+        registry,
+        clock,
+        authorities,
+        identity: requiresClientCertificates ? tls : undefined,
+      })
       const ready = new ResponseCache()
       const guard = createGuard(options)
       const routes = (server: Parameters<typeof addRoutes>[0]) =>
@@ -117,7 +127,10 @@ export class SchemaRegistryServer {
       const atOnce = access === undefined && {
         answerAtOnce: (request: IncomingMessage) => ready.find(request, registry.state.revision),
       }
-      const secured = tls !== undefined && { tls }
+      const secured = tls !== undefined && {
+        tls,
+        ...(requiresClientCertificates && { tlsRules: { clientAuthorities: authorities } }),
+      }
       const server = await HttpServer.start({ listeners, clock, logger, routes, ...atOnce, ...secured })
       const address = {
         scheme: tls === undefined ? ('http' as const) : ('https' as const),

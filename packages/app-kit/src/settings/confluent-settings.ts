@@ -31,6 +31,14 @@ export function rejectRestrictions(
 
 /** Reads the certificate and key of an `https` listener. */
 export async function readKeystore(keystore: ReadonlyMap<string, string>): Promise<TlsIdentity> {
+  return (await readStores(keystore, false)).identity
+}
+
+/** Also reads the authorities of the trust store, if `hasTruststore` is set. */
+export async function readStores(
+  keystore: ReadonlyMap<string, string>,
+  hasTruststore: boolean,
+): Promise<{ identity: TlsIdentity; authorities: string | undefined }> {
   const settings = {
     sslKeystoreLocation: keystore.get('ssl.keystore.location'),
     sslKeystorePassword: keystore.get('ssl.keystore.password'),
@@ -38,15 +46,16 @@ export async function readKeystore(keystore: ReadonlyMap<string, string>): Promi
     sslKeystoreCertificateChain: undefined,
     sslKeystoreKey: undefined,
     sslTruststoreCertificates: undefined,
-    sslTruststoreLocation: undefined,
+    sslTruststoreLocation: hasTruststore ? keystore.get('ssl.truststore.location') : undefined,
+    sslTruststorePassword: keystore.get('ssl.truststore.password'),
     sslEndpointIdentificationAlgorithm: '',
     sslEnabledProtocols: ['TLSv1.2', 'TLSv1.3'],
     sslCipherSuites: [],
   }
   const source = new TlsSource(settings, new NodeDisk())
-  const { identity } = await source.options().catch((cause: Error) => {
+  const { identity, authorities } = await source.options().catch((cause: Error) => {
     throw new UsageError(cause.message, { cause })
   })
-  if (identity !== undefined) return { ...identity, reload: () => source.latest() }
+  if (identity !== undefined) return { identity: { ...identity, reload: () => source.latest() }, authorities }
   throw new UsageError('an https listener needs ssl.keystore.location, or --tls-certificate and --tls-key')
 }

@@ -92,6 +92,32 @@ it("forwards writes over TLS with the client's credentials", { tags: 'slow' }, a
   await Promise.all(nodes.map((node) => node.stop()))
 })
 
+it('serves only clients with a certificate, and shows its own when it forwards', { tags: 'slow' }, async () => {
+  const [authority, stranger] = [new TestAuthority(), new TestAuthority()]
+  const identityFrom = (issuer) => {
+    const { certificate: certificateChain, key } = issuer.issue({ name: 'someone', hosts: ['127.0.0.1'] })
+    return { certificateChain, key }
+  }
+  const authorities = authority.certificate
+  const startMutual = () =>
+    start('mutual', { tls: identityFrom(authority), authorities, requiresClientCertificates: true })
+  const nodes = [await startMutual(), await startMutual()]
+  const register = async (node, identity) => {
+    const caller = new HttpForwarder({ timeoutMs: 30_000, tls: async () => ({ authorities, identity }) })
+    const headers = { 'content-type': 'application/json' }
+    const request = { method: 'POST', url: `/subjects/s${node.listeners[0].port}/versions`, headers }
+    return caller
+      .forward(`https://127.0.0.1:${node.listeners[0].port}`, { ...request, body: JSON.stringify(fixed(1)) })
+      .finally(() => caller.close())
+  }
+  for (const node of nodes) {
+    expect((await register(node, identityFrom(authority))).status).toBe(200)
+    await expect(register(node, identityFrom(stranger))).rejects.toThrow('did not answer')
+    await expect(register(node, undefined)).rejects.toThrow('did not answer')
+  }
+  await Promise.all(nodes.map((node) => node.stop()))
+})
+
 it('reports that its topic was deleted, and still serves reads', async () => {
   const registry = await start('deleted', { logger: createLogger({ level: 'silent' }) })
   expect((await ask(registry, 'POST', '/subjects/a/versions', fixed(1))).answer.id).toBe(1)
