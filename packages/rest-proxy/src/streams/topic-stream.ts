@@ -1,5 +1,6 @@
 import { type Client, type LogIdentity, recoveryOf, type Verdict } from '@ottla/client'
 import { checkPositions, gapOf, identityOf, isReplaced, LostPositionError, onVerdict } from '@ottla/client/parts'
+import { describeRounding } from '@ottla/record-io/internal/filter-input'
 import { isKafkaError } from '../errors.ts'
 import type { Services } from '../services.ts'
 import { existingTopic, topicNotFound } from '../topics.ts'
@@ -52,7 +53,8 @@ export class TopicStream {
    */
   async run(): Promise<void> {
     const { client, topic, query, writer, signal, services } = this.#options
-    await writer.sendEvent('ready')
+    const rounding = describeRounding(query.filter ?? '')
+    await writer.sendEvent('ready', rounding === undefined ? {} : { warning: `the filter ${rounding}` })
     for (let truncation: Verdict | undefined; ; ) {
       await this.#skipGaps(truncation)
       truncation = undefined
