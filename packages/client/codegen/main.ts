@@ -60,7 +60,7 @@ function page(): string {
 # Client settings
 
 \`connect\`, \`client.producer\` and \`client.consumer\` take these as options, in camelCase or under Kafka's
-dotted names, so a properties file can be shared with other clients. Names and defaults are Kafka's. All invalid settings are reported
+dotted names, so a properties file can be shared with other clients. An editor marks the dotted names as deprecated, only so that it offers them last. Names and defaults are Kafka's. All invalid settings are reported
 in one error, which suggests the closest known name for an unknown one.
 
 \`\`\`ts

@@ -57,7 +57,7 @@ const settings = { ...clientSettings, ...securitySettings }
 export interface ClientOptions extends ClientSettingOptions {
   /** One or more brokers of the cluster as `host:port`, in an array or separated by commas. */
   readonly bootstrapServers?: string | readonly string[] | undefined
-  /** Kafka's name for `bootstrapServers`. */
+  /** @deprecated In code, prefer `bootstrapServers`. Kafka's name stays supported. */
   readonly 'bootstrap.servers'?: string | readonly string[] | undefined
   /**
    * The table of default values for this client, its producers and its consumers. With `safe-v1` or `safe-v2`, no record is

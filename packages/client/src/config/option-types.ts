@@ -38,7 +38,9 @@ function formatType({ name, sources, settings, defaults }: OptionType): string {
     const member = (key: string, text: string) =>
       `  /** ${text.replaceAll('*/', '*\\/')} */\n  readonly ${key.includes('.') ? `'${key}'` : key}?: ${plain}['${key}']`
     const own = member(option, describe(dotted, setting, defaults))
-    return option === dotted ? [own] : [own, member(dotted, `Kafka's name for \`${option}\`. ${setting.text}`)]
+    // Only this tag makes an editor list a name last. Without it, all quoted names come first.
+    const hint = `@deprecated In code, prefer \`${option}\`. Kafka's name stays supported.`
+    return option === dotted ? [own] : [own, member(dotted, `${setting.text} ${hint}`)]
   })
   return `\ntype ${plain} = OptionsOf<${tables.join(' & ')}>\n\nexport type ${name} = {\n${members.join('\n')}\n}`
 }
