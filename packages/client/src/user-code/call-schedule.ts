@@ -262,10 +262,11 @@ export class CallSchedule<Item> {
   listObstacles(): Obstacle<Item>[] {
     const { suspects, isCrowded } = this.#evidence
     const held = [...suspects].filter((suspect) => isCrowded || this.#evidence.lacksWitness(suspect))
-    const overtaken = Array.from(this.#overtaken?.waiting ?? [], ({ obstacle }) => obstacle!)
-    const oldest = overtaken.sort((one, other) => one.sinceMs - other.sinceMs).slice(0, 1)
+    let oldest: Obstacle<Item> | undefined
+    for (const { obstacle } of this.#overtaken?.waiting ?? [])
+      if (oldest === undefined || obstacle!.sinceMs < oldest.sinceMs) oldest = obstacle
     return [
-      ...oldest,
+      ...(oldest === undefined ? [] : [oldest]),
       ...this.#calls.flatMap(({ obstacle }) => obstacle ?? []),
       ...held.map(({ item }) => item.obstacle),
     ]

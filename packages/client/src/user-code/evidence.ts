@@ -3,8 +3,8 @@ import { backoffAfter } from '@ottla/platform'
 /** A record that could not be compared with another for this long counts as bad. */
 export const UNCOMPARED_MS_MAX = 600_000
 /** An outage is probed with this many records. Further ones are not called until a call has succeeded. */
-const PROBED_MAX = 100
-const HELD_MAX = 1_000
+export const PROBED_MAX = 100
+export const HELD_MAX = 1_000
 /** Limits the records that finish while an earlier one is held, because their caller must remember each of them. */
 const PASSED_MAX = 1_000_000
 

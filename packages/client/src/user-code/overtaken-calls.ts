@@ -1,8 +1,8 @@
+import { HELD_MAX, PROBED_MAX } from './evidence.ts'
+
 /** After this long without a success, an outage is probed with some new items at once, and then with one more at a time. */
 const PROBE_AFTER_MS = 3_000
-const PROBED_AT_ONCE = 100
 const PROBE_EVERY_MS = 1_000
-const OVERTAKEN_MAX = 1_000
 /** A rate limit lets some calls succeed too. Each success frees only a few slots, so that it cannot start a flood. */
 const SLOTS_PER_SUCCESS = 2
 const SLOTS_MAX = 20
@@ -36,7 +36,7 @@ export class OvertakenCalls<Call> {
 
   /** Takes a call that has waited since `sinceMs`, if it may give up its slot. */
   offer(call: Call, sinceMs: number, nowMs: number): boolean {
-    if (this.#waiting.size + this.#running.size >= OVERTAKEN_MAX) return false
+    if (this.#waiting.size + this.#running.size >= HELD_MAX) return false
     if (this.#freedCount > 0) this.#freedCount -= 1
     else if (this.#mayProbe(sinceMs, nowMs)) this.#probedCount += 1
     else return false
@@ -82,6 +82,6 @@ export class OvertakenCalls<Call> {
     if (this.#waiting.size + this.#running.size === 0) [this.#probingSinceMs, this.#probedCount] = [undefined, 0]
     if (nowMs >= Math.max(sinceMs, this.#succeededMs) + PROBE_AFTER_MS) this.#probingSinceMs ??= nowMs
     if (this.#probingSinceMs === undefined) return false
-    return this.#probedCount < PROBED_AT_ONCE + (nowMs - this.#probingSinceMs) / PROBE_EVERY_MS
+    return this.#probedCount < PROBED_MAX + (nowMs - this.#probingSinceMs) / PROBE_EVERY_MS
   }
 }
