@@ -165,20 +165,17 @@ it('does not let a job that crashes its worker use up the last attempts of its n
     for (const _ of range(7)) {
       const worker = stage.client({ defaults: 'safe-v2' })
       let hasCrashed = false
-      void worker
-        .shareConsumer({ groupId: 'g', topics: ['b'] })
-        .run({
-          concurrency: 5,
-          onFailure: 'retry',
-          async eachRecord(record) {
-            await stage.world.sleep(idOf(record) === 1 ? 2000 : 5000)
-            if (idOf(record) === 1) {
-              hasCrashed = true
-              await worker.close({ timeoutMs: 0 })
-            } else if (!hasCrashed) done.add(idOf(record))
-          },
-        })
-        .catch(() => {})
+      void worker.shareConsumer({ groupId: 'g', topics: ['b'] }).run({
+        concurrency: 5,
+        onFailure: 'retry',
+        async eachRecord(record) {
+          await stage.world.sleep(idOf(record) === 1 ? 2000 : 5000)
+          if (idOf(record) === 1) {
+            hasCrashed = true
+            await worker.close({ timeoutMs: 0 })
+          } else if (!hasCrashed) done.add(idOf(record))
+        },
+      })
       await stage.world.sleep(40_000)
       await worker.close()
     }
