@@ -30,6 +30,7 @@ npm run test:release -- --help list the suites of the release tier`)
   process.exit(0)
 }
 await install()
+const installedMs = Date.now()
 if (args.length > 0 && !['--second-tier', '--release', '--all', '--continue'].includes(args[0])) {
   await bundleProgram()
   process.exit(await run(bin('vitest'), ['run', ...args]))
@@ -51,4 +52,9 @@ console.log(`${typesCode === 0 ? 'ok' : 'FAILED'}  types`)
 // tsc writes its output even if there are type errors, so one run reports all problems.
 const { main } = await import('./dist/tiers/main.js')
 const members = memberFiles('package.json').map(dirname)
-process.exitCode = await main(options, { ...workspace, members, failedSteps: typesCode === 0 ? [] : ['types'] })
+process.exitCode = await main(options, {
+  ...workspace,
+  members,
+  installedMs,
+  failedSteps: typesCode === 0 ? [] : ['types'],
+})

@@ -26,7 +26,7 @@ export async function main(options: Options, workspace: Workspace): Promise<numb
   else env.OTTLA_TEST_COMPILED = '1'
   if (options.outside !== undefined && !options.release) env.OTTLA_TEST_OUTSIDE = options.outside
 
-  const store = new ResultStore(root, env.OTTLA_TEST_STORE ?? cacheFolder('test-results'), performance.timeOrigin)
+  const store = new ResultStore(root, env.OTTLA_TEST_STORE ?? cacheFolder('test-results'), workspace.installedMs)
   if (store.obstacle !== undefined) console.log(`No result is reused or stored, because ${store.obstacle}.`)
   const reuses = !options.all && !isOn(env.TURBO_FORCE)
   if (options.release) {

@@ -3,6 +3,8 @@ export interface Workspace {
   readonly root: string
   /** The directories of all packages, relative to the root. */
   readonly members: readonly string[]
+  /** When the installation ended. It sets the mode of each package's commands, which is no edit during the run. */
+  readonly installedMs: number
   /** The names of the steps other than tests that have failed so far. */
   readonly failedSteps: string[]
   bin(name: string): string
