@@ -17,6 +17,8 @@ export interface Membership {
   stable(): Promise<void>
   /** Resolves after a rebalance whose assignment reflects the config topic up to this offset. */
   rebalanced(configOffset: number): Promise<void>
+  /** Resolves when all members have stopped the tasks that the config topic has removed up to this offset. */
+  drained(configOffset: number): Promise<void>
   /** On the leader, resolves when all members have stopped the connectors and tasks that no longer exist. */
   released(): Promise<void>
 }
@@ -30,6 +32,7 @@ export const alone: Membership = {
   owns: () => true,
   ownerUrl: () => undefined,
   rebalanced: () => Promise.resolve(),
+  drained: () => Promise.resolve(),
   released: () => Promise.resolve(),
   stable: () => Promise.resolve(),
 }

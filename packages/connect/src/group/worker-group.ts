@@ -41,6 +41,8 @@ export class WorkerGroup implements Membership {
   readonly #owned = new Set<Job>()
   readonly #changes = new Changes()
   #rebalancingSinceMs: number | undefined
+  /** No member runs a task that the config topic has removed up to this offset. */
+  #drainedOffset = -Infinity
   #isStopped = false
   /**
    * During a rebalance, this timer stops all connectors and tasks if the rebalance takes too long. After a rebalance,
@@ -105,6 +107,16 @@ export class WorkerGroup implements Membership {
 
   rebalanced(configOffset: number): Promise<void> {
     return this.#changes.until(() => this.#isStopped || (this.assignment?.configOffset ?? -Infinity) >= configOffset)
+  }
+
+  async drained(configOffset: number): Promise<void> {
+    const isDrained = () => this.#isStopped || this.#drainedOffset >= configOffset
+    await this.rebalanced(configOffset)
+    while (!isDrained()) {
+      const { generation } = this
+      if (!this.isRebalancing) this.#member.rejoin('to confirm that removed tasks have stopped')
+      await this.#changes.until(() => isDrained() || this.generation !== generation)
+    }
   }
 
   released(): Promise<void> {
@@ -173,6 +185,7 @@ export class WorkerGroup implements Membership {
     // If the worker stopped all its connectors and tasks while it was joining, its JoinGroup metadata is out of date:
     // it still lists them as running.
     const hasGivenUp = this.assignment === undefined && this.generation >= 0
+    const previousOffset = this.assignment?.configOffset ?? -Infinity
     this.assignment = assignment
     this.generation = generation.generationId
     this.isLeader = assignment.leader === generation.memberId
@@ -181,6 +194,11 @@ export class WorkerGroup implements Membership {
     for (const job of assignment.revoked) this.#owned.delete(job)
     for (const job of assignment.jobs) this.#owned.add(job)
     await this.#options.onChanged()
+    // A member can join before it has read that its task is removed. It then stops the task between this rebalance and
+    // the next. Only the leader knows whether there is such a member.
+    const isFinal =
+      assignment.version === EAGER || (this.isLeader && !assignment.isLeaderBehind && !this.#leader.hasRevoked)
+    this.#drainedOffset = Math.max(this.#drainedOffset, isFinal ? assignment.configOffset : previousOffset)
     this.#endRebalance(assignment)
     if (assignment.revoked.length > 0) this.#member.rejoin('the revoked jobs have stopped')
     else if (hasGivenUp || assignment.isLeaderBehind || this.#hasNewJobs())

@@ -138,6 +138,40 @@ test('source partitions that move between tasks and workers are not read again',
     expect(await values('x')).toHaveLength(240)
   }))
 
+test.for([
+  ['sessioned', 'a'],
+  ['sessioned', 'b'],
+  ['eager', 'a'],
+])(
+  'with the protocol %s, a connector is STOPPED only after its slow tasks on the worker %s have ended',
+  ([protocol, slow]) =>
+    simulateConnect(async ({ world, start, eventually }) => {
+      const { plugin, live } = countingSource()
+      const join = (name: string) => {
+        const own: typeof plugin = {
+          ...plugin,
+          startTask: (properties, context) =>
+            plugin.startTask({ ...properties, 'stop.ms': name === slow ? '4000' : '0' }, context),
+        }
+        return start(name, [own], { ...clusterSettings('g'), 'connect.protocol': protocol })
+      }
+      const workers = [await join('a'), await join('b')]
+      const { herder } = workers[0]!
+      for (const name of ['x', 'y']) await herder.putConnector(name, four)
+      await eventually(() => expect(live).toHaveLength(8))
+      await world.sleep(20_000)
+      // Each worker runs one of the connectors, and tasks of both.
+      for (const name of ['x', 'y']) {
+        await herder.setTargetState(name, 'STOPPED')
+        await eventually(() =>
+          expect(workers.map((one) => one.herder.status(name)?.connector.state)).toContain('STOPPED'),
+        )
+        expect(live.filter((id) => id.startsWith(name))).toEqual([])
+        await world.sleep(20_000)
+      }
+    }),
+)
+
 test("an offset reset waits for the tasks' last commits, and a delete leaves no status", () =>
   simulateConnect(async (simulated) => {
     const { a, b, live } = await twoWorkers(simulated, {}, { count: '1000', 'stop.ms': '2000' })

@@ -34,6 +34,8 @@ export function findHealth(parts: WorkerParts, job: Job, run: JobRun | undefined
     const deadLetters = run === undefined ? stored?.dead_letters : run.deadLetters
     return { state: 'working', ...(deadLetters && { deadLetters }) }
   }
+  if (parts.configs.state.targetState(connector) === 'STOPPED')
+    return { state: 'waiting', reason: 'it is stopping', sinceMs: null }
   const isStarting = run !== undefined || state === 'RESTARTING'
   return { state: 'waiting', reason: isStarting ? 'it is starting' : 'no worker runs it yet', sinceMs: null }
 }

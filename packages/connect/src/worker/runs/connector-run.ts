@@ -37,7 +37,8 @@ export class ConnectorRun extends JobRun {
   }
 
   override started(): Promise<void> {
-    return this.changes.until(() => this.#hasTriedTasks || this.#target !== 'STARTED' || this.stopping.signal.aborted)
+    if (this.#target !== 'STARTED') return super.started()
+    return this.changes.until(() => this.#hasTriedTasks || this.stopping.signal.aborted)
   }
 
   /** A login that has worked says nothing about another config, or about a later connector of the same name. */
@@ -56,6 +57,7 @@ export class ConnectorRun extends JobRun {
     const { parts } = this.options
     const { signal } = this.stopping
     const plugin = parts.plugins.connectorOf(this.#properties)
+    if (this.#target === 'STOPPED') await this.#awaitTasksEnded()
     if (this.#target !== 'STARTED') return this.report(this.#target)
     const resolved = parts.secrets.resolveReversibly({ ...this.#properties, name: this.name })
     this.secrets = resolved.secrets
@@ -75,6 +77,16 @@ export class ConnectorRun extends JobRun {
       this.fail(error)
     }
     await unwatch?.()
+  }
+
+  /** Whoever sees the state STOPPED may drop the slots, topics or tables that the tasks have used. */
+  async #awaitTasksEnded(): Promise<void> {
+    const { parts, retire } = this.options
+    const taskSet = parts.configs.state.taskSets.get(this.name)
+    await Promise.race([
+      Promise.all([retire(this.name), taskSet && parts.membership.drained(taskSet.jobsOffset)]),
+      this.changes.until(() => this.stopping.signal.aborted),
+    ])
   }
 
   /** Repeats the connector's checks until they reach its external system, so that no warning outlasts an outage. */
