@@ -7,6 +7,10 @@ export interface DeadLetter {
   /** The topic that the failed record was read from, or `null` if no header names it. */
   readonly source: string | null
   readonly partition: number | undefined
+  /** The failed record's offset, as its header has it. */
+  readonly offset: string | undefined
+  /** The connector or share group in which the record has failed, if a header names it. */
+  readonly reader: string | undefined
   readonly error: string | undefined
   /** The headers of the failed record, without those that describe the failure. */
   readonly headers: ConsumedRecord['headers']
@@ -18,6 +22,8 @@ export interface DeadLetter {
 interface Convention {
   readonly topic: string
   readonly partition: string
+  readonly offset: string
+  readonly reader?: string
   /** The headers that may contain the error message, in order of preference. */
   readonly errors: readonly string[]
   readonly isFailureHeader: (name: string) => boolean
@@ -27,6 +33,7 @@ function prefixed(prefix: string, error: string): Convention {
   return {
     topic: `${prefix}topic`,
     partition: `${prefix}partition`,
+    offset: `${prefix}offset`,
     errors: [prefix + error],
     isFailureHeader: (name) => name.startsWith(prefix),
   }
@@ -34,6 +41,7 @@ function prefixed(prefix: string, error: string): Convention {
 
 const shareGroups: Convention = {
   ...prefixed('__dlq.errors.', 'message'),
+  reader: '__dlq.errors.group',
   errors: ['ottla.dlq.error', '__dlq.errors.message'],
   isFailureHeader: (name) => name.startsWith('__dlq.errors.') || name.startsWith('ottla.dlq.'),
 }
@@ -46,12 +54,13 @@ const clientHeaders: readonly string[] = Object.values(failureHeaders)
 /** The conventions of Connect, Streams (which SQL queries run on), share groups and `consumer.run`, by topic header. */
 const conventions = new Map(
   [
-    prefixed('__connect.errors.', 'exception.message'),
+    { ...prefixed('__connect.errors.', 'exception.message'), reader: '__connect.errors.connector.name' },
     prefixed('__streams.errors.', 'message'),
     shareGroups,
     {
       topic: failureHeaders.topic,
       partition: failureHeaders.partition,
+      offset: failureHeaders.offset,
       errors: [failureHeaders.error],
       isFailureHeader: (name: string) => clientHeaders.includes(name),
     },
@@ -66,7 +75,15 @@ export function parseDeadLetter({ key, value, headers }: ConsumedRecord): DeadLe
   const convention = conventions.get(headers.findLast((header) => conventions.has(header.key))?.key ?? '')
   if (convention === undefined) {
     const hasRecord = !headers.some((header) => header.key === UNREPLAYABLE_HEADER)
-    return { source: null, partition: undefined, error: undefined, headers, hasRecord }
+    return {
+      source: null,
+      partition: undefined,
+      offset: undefined,
+      reader: undefined,
+      error: undefined,
+      headers,
+      hasRecord,
+    }
   }
   const failure = new Map(headers.filter((one) => convention.isFailureHeader(one.key)).map((one) => [one.key, one]))
   const described = { headers: [...failure.values()] }
@@ -75,6 +92,8 @@ export function parseDeadLetter({ key, value, headers }: ConsumedRecord): DeadLe
   return {
     source: read(convention.topic) || null,
     partition: /^\d{1,9}$/.test(partition) ? Number(partition) : undefined,
+    offset: read(convention.offset),
+    reader: convention.reader && read(convention.reader),
     error: convention.errors.map(read).find((text) => text !== undefined),
     // A delay counts from the timestamp, which is new in a dead letter, and the job has waited for it already.
     headers: headers.filter((header) => failure.get(header.key) !== header && header.key !== DELAY_HEADER),

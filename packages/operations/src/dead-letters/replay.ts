@@ -11,6 +11,7 @@ import { KafkaError } from '@ottla/protocol'
 import { InputError } from '@ottla/record-io'
 import { isUnknownTopic } from '../topics.ts'
 import { type DeadLetter, parseDeadLetter, restoreHeaders } from './dead-letter.ts'
+import { Duplicates } from './duplicates.ts'
 
 /** A summary of the dead letters that came from one topic. */
 export interface DeadLetterSource {
@@ -19,6 +20,8 @@ export interface DeadLetterSource {
   /** The number of dead letters that have not been replayed yet. */
   pending: number
   replayed: number
+  /** The number of dead letters that repeat another one of the same record. They are never replayed. */
+  duplicates: number
   /** The number of dead letters that cannot be replayed, because they have no copy of the failed record, or say that it has had an effect. */
   withoutRecord: number
   /** The error message of the last dead letter that was read. */
@@ -100,10 +103,21 @@ export async function summarizeDeadLetters(
   const partitions = described.partitions.map(({ partition }) => ({ topic, partition }))
   const topicId = described.id
   const ends = await client.admin.partitions.offsetsAt(partitions, 'latest', 'read-committed')
+  const { sources } = await scanLetters(client, { topic, topicId, ends }, signal)
+  return { topic, topicId, ends, sources: sources.sort((a, b) => (a.source ?? '').localeCompare(b.source ?? '')) }
+}
+
+/** Counts the dead letters of some sources, or of all, and finds their duplicates. */
+async function scanLetters(
+  client: Client,
+  { topic, topicId, ends, sources }: Pick<Replay, 'topic' | 'topicId' | 'ends'> & Partial<Pick<Replay, 'sources'>>,
+  signal: AbortSignal | undefined,
+): Promise<{ readonly sources: DeadLetterSource[]; readonly duplicates: Duplicates }> {
   const found = new Map<string | null, { counts: DeadLetterSource; progress: Map<number, number> }>()
+  const duplicates = new Duplicates()
   const add = async (source: string | null) => {
     if (found.size >= SOURCES_MAX) throw new InputError(`${topic} names more than ${SOURCES_MAX} source topics`)
-    const counts = { source, pending: 0, replayed: 0, withoutRecord: 0, lastError: undefined }
+    const counts = { source, pending: 0, replayed: 0, duplicates: 0, withoutRecord: 0, lastError: undefined }
     const entry = { counts, progress: await readProgress(client, topic, source) }
     found.set(source, entry)
     return entry
@@ -113,21 +127,25 @@ export async function summarizeDeadLetters(
       for (const record of records) {
         const letter = parseDeadLetter(record)
         const source = sourceOf(letter)
-        const entry: { counts: DeadLetterSource; progress: Map<number, number> } =
+        if (sources?.includes(source) === false) continue
+        const { counts, progress }: { counts: DeadLetterSource; progress: Map<number, number> } =
           found.get(source) ?? (await add(source))
-        const isReplayed = record.offset < (entry.progress.get(partition) ?? 0)
-        entry.counts[!letter.hasRecord ? 'withoutRecord' : isReplayed ? 'replayed' : 'pending'] += 1
-        entry.counts.lastError = letter.error?.slice(0, ERROR_LENGTH_MAX)
+        const isReplayed = record.offset < (progress.get(partition) ?? 0)
+        counts[!letter.hasRecord ? 'withoutRecord' : isReplayed ? 'replayed' : 'pending'] += 1
+        counts.lastError = letter.error?.slice(0, ERROR_LENGTH_MAX)
+        const duplicate = letter.hasRecord ? duplicates.add(record, letter, isReplayed) : undefined
+        if (duplicate === undefined) continue
+        counts[duplicate.isReplayed ? 'replayed' : 'pending'] -= 1
+        counts.duplicates += 1
       }
     }
   }
-  const sources = [...found.values()].map(({ counts }) => counts)
-  return { topic, topicId, ends, sources: sources.sort((a, b) => (a.source ?? '').localeCompare(b.source ?? '')) }
+  return { sources: [...found.values()].map(({ counts }) => counts), duplicates }
 }
 
 /**
  * Writes dead letters back to the partitions that they came from, without their failure headers, and returns their
- * number. Progress is committed after each acknowledged batch, so an interrupted replay can be repeated and duplicates
+ * number. A record with several identical dead letters is written once. Progress is committed after each acknowledged batch, so an interrupted replay can be repeated and duplicates
  * at most one batch. The dead letter topic does not change.
  *
  * @example
@@ -137,8 +155,10 @@ export async function summarizeDeadLetters(
 export async function replayDeadLetters(client: Client, replay: Replay, signal?: AbortSignal): Promise<number> {
   const { id } = await fetchTopic(client, replay.topic)
   const routes = await findRoutes(client, replay)
+  const fixed = { ...replay, topicId: replay.topicId ?? id }
+  const { duplicates } = await scanLetters(client, fixed, signal)
   const producer = client.producer({ maxRequestSize: RECORD_BYTES_MAX, bufferMemory: 2 * RECORD_BYTES_MAX })
-  const run = new ReplayRun(client, producer, { ...replay, topicId: replay.topicId ?? id }, routes)
+  const run = new ReplayRun(client, producer, fixed, routes, duplicates)
   try {
     for (const [partition, end] of replay.ends.entries()) await run.replayPartition(partition, end, signal)
     return run.count
@@ -158,8 +178,16 @@ class ReplayRun {
   readonly #producer: Producer
   readonly #replay: Replay
   readonly #routes: ReadonlyMap<string | null, Route>
+  readonly #duplicates: Duplicates
 
-  constructor(client: Client, producer: Producer, replay: Replay, routes: ReadonlyMap<string | null, Route>) {
+  constructor(
+    client: Client,
+    producer: Producer,
+    replay: Replay,
+    routes: ReadonlyMap<string | null, Route>,
+    duplicates: Duplicates,
+  ) {
+    this.#duplicates = duplicates
     this.#client = client
     this.#producer = producer
     this.#replay = replay
@@ -180,6 +208,7 @@ class ReplayRun {
         const letter = parseDeadLetter(record)
         const route = this.#routes.get(sourceOf(letter))
         if (route === undefined || !letter.hasRecord || record.offset < startOf(route)) continue
+        if (this.#duplicates.has(record)) continue
         if (letter.partition === undefined && record.key !== null && route.partitionCount > 1)
           this.#replay.onPartitionUnknown?.(route.target)
         batches.get(route)!.push({ offset: record.offset, record: restoreRecord(record, letter, route) })

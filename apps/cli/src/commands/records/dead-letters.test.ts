@@ -38,6 +38,23 @@ it.each(['__connect.errors.', '__streams.errors.', 'x-original-'])(
   },
 )
 
+it('replays a record once, although a crash has repeated its dead letter', async () => {
+  const timestampMs = Date.now()
+  const letter = (value: string, partition: number) => ({
+    ...failed({ value, timestampMs }, '__connect.errors.', 'crm'),
+    partition,
+  })
+  await kafka.topic('crm', 1)
+  // The last one has the offset of the others, as in a topic that was created again.
+  await kafka.topic('crm.dead', 2, [letter('a', 1), letter('a', 1), letter('b', 1)])
+  expect(await run('list', 'crm.dead')).toMatchObject([{ pending: 2, duplicates: 1 }])
+  expect(await run('replay', 'crm.dead')).toMatchObject({ replayed: 2 })
+  await kafka.client.produce('crm.dead', [letter('a', 0), letter('c', 0)])
+  expect(await run('list', 'crm.dead')).toMatchObject([{ pending: 1, replayed: 2, duplicates: 2 }])
+  expect(await run('replay', 'crm.dead')).toMatchObject({ replayed: 1 })
+  expect(await run('replay', 'crm.dead', '--again')).toMatchObject({ replayed: 3 })
+})
+
 it('skips the dead letters that Streams has marked as unreplayable', async () => {
   const mark = { key: '__streams.errors.unreplayable', value: 'a cache had delayed the update' }
   const [good, marked] = ['good', 'marked'].map((value) => failed({ value }, '__streams.errors.', 'sums'))

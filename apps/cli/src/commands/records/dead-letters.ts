@@ -73,7 +73,7 @@ async function list(name: string, options: ListOptions): Promise<void> {
     const topic = options.queue ? await findTopicOfQueue(client, name) : name
     const { sources } = await summarizeDeadLetters(client, topic)
     const rows = sources.map((row) => ({ ...row, lastError: row.lastError ?? null }))
-    printRows(rows, ['source', 'pending', 'replayed', 'withoutRecord', 'lastError'], options.output)
+    printRows(rows, ['source', 'pending', 'replayed', 'duplicates', 'withoutRecord', 'lastError'], options.output)
   })
 }
 
