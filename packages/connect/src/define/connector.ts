@@ -275,8 +275,15 @@ export interface RecordMetadata extends TopicPartition {
 export interface SourceTask {
   /**
    * Returns the next records, or an empty array if none are available. After a RetriableError the worker polls again.
+   * Unless the task has `ping`, a poll that returns says that the system is reachable, and one that takes 20 seconds that it hangs.
    */
   poll(): Promise<readonly SourceRecordInput[]>
+  /**
+   * Makes a round trip on the connection from which `poll` gets its data. A task needs it if `poll` waits for data without a
+   * limit, or only empties a buffer. It is called every five seconds while no records arrive, also while `poll` is pending,
+   * and its errors count like those of `start`.
+   */
+  ping?(): unknown
   /**
    * Called after each poll. Returns offsets that the task has reached without a record to carry them, for example by
    * skipping input. The worker stores them once all records returned so far have been written or dropped.

@@ -6,7 +6,17 @@ const totals = [
 const samples = ['batchSize', 'batchMs', 'commitMs', 'transactionSize', 'activeCount', 'handlerMs'] as const
 
 /** The calls into plug-in code that the worker tracks. */
-export const taskCalls = ['start', 'poll', 'open', 'put', 'flush', 'close', 'stop', 'a converter or transform'] as const
+export const taskCalls = [
+  'start',
+  'poll',
+  'open',
+  'put',
+  'flush',
+  'close',
+  'stop',
+  'ping',
+  'a converter or transform',
+] as const
 
 export type Total = (typeof totals)[number]
 export type Sample = (typeof samples)[number]

@@ -32,7 +32,7 @@ const STORE_WAIT_MS = 1_000
 
 interface TrackedCall {
   readonly name: TaskCall
-  readonly sinceMs: number
+  sinceMs: number
   readonly context?: RunningCall
 }
 
@@ -164,6 +164,22 @@ export class TaskScope {
     }
   }
 
+  /** Applies `task.call.timeout.ms` to a call that has no signal of its own. Its error must end the run, which aborts the task's. */
+  limit<T>(result: T | Promise<T>): T | Promise<T> {
+    const timeoutMs = this.config['task.call.timeout.ms']
+    return timeoutMs === null ? result : (new RunningCall(this.clock, 0).limit(result, timeoutMs) as T | Promise<T>)
+  }
+
+  /** Counts the time of a running call from now, because it is known not to hang. Returns whether there is such a call. */
+  renewCall(name: TaskCall): boolean {
+    const call = this.#calls.find((one) => one.name === name)
+    if (call === undefined) return false
+    this.#end(call)
+    call.sinceMs = this.clock.now()
+    this.#begin(call)
+    return true
+  }
+
   /** Passes records to the user's code, with a signal, the timeout and the handler metrics. */
   handle<T>(name: TaskCall, work: (context: CallContext) => T | PromiseLike<T>): T | Promise<T> {
     const context = new RunningCall(this.clock, this.clock.monotonicMs())
@@ -249,9 +265,9 @@ export class TaskScope {
     return lease
   }
 
-  async withAdmin(purpose: string, work: (client: Client) => Promise<unknown>): Promise<void> {
+  async withAdmin<T>(purpose: string, work: (client: Client) => Promise<T>): Promise<T> {
     try {
-      await this.clients.withAdmin(this.spec.connector, this.clientId(purpose), work)
+      return await this.clients.withAdmin(this.spec.connector, this.clientId(purpose), work)
     } catch (error) {
       throw this.brokers.explain('admin', error)
     }

@@ -41,7 +41,7 @@ export const taskSettings = {
   'task.call.timeout.ms': optional(
     'INT',
     null,
-    "The time limit for one call of a sink's `put`, or of a transform that has `start`. Exceeding it aborts the call's signal, and counts as an outage.",
+    "The time limit for one call of a sink's `put`, of a transform that has `start`, or of a source's `ping`, or its `poll` if it has no `ping`. Exceeding it aborts the call's signal, and counts as an outage.",
     { check: atLeast(1) },
   ),
   'task.bad.records.consecutive.max': optional(

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
-import { defineSource, type SourceRecordInput, schemas } from '@ottla/connect'
+import { defineSource, type SourceRecordInput, schemas, TransientError } from '@ottla/connect'
 import { connect } from 'mqtt'
 import { z } from 'zod'
 
@@ -11,9 +11,9 @@ export default defineSource({
     filter: z.string().describe('The MQTT topics to subscribe to, such as sensors/#.'),
     topic: z.string().describe('The topic to write to.'),
   },
-  start: ({ url, filter, topic }, { connectorName, logger }) => {
+  start: ({ url, filter, topic }, { connectorName }) => {
     // With a lasting session and QoS 1, the MQTT broker keeps each message until it is acknowledged.
-    const client = connect(url, { clientId: connectorName, clean: false, resubscribe: false })
+    const client = connect(url, { clientId: connectorName, clean: false, reconnectPeriod: 0 })
     const records: SourceRecordInput[] = []
     const acknowledgements = new Map<unknown, () => void>()
     let sequence = 0
@@ -34,14 +34,12 @@ export default defineSource({
       arrived()
     }
     client.on('connect', () => client.subscribe(filter, { qos: 1 }, noteFailure))
-    // An acknowledgement is valid only on its own connection. The next one delivers the message again.
-    client.on('close', () => acknowledgements.clear())
+    // The worker then starts a new task, and the MQTT broker delivers the unacknowledged messages again.
+    client.on('close', () => noteFailure(new TransientError('the MQTT broker has closed the connection')))
     client.on('error', noteFailure)
 
-    // The client reconnects after an outage. A numeric code means that the broker has rejected a request.
-    function noteFailure(error?: (Error & { code?: unknown }) | null): void {
-      if (typeof error?.code === 'number') failure = error
-      else if (error) logger.warn({ error }, 'the MQTT broker is unavailable')
+    function noteFailure(error?: Error | null): void {
+      failure ??= error ?? undefined
     }
 
     return {
@@ -53,6 +51,8 @@ export default defineSource({
         if (records.length === 0) await Promise.race([arrival, setTimeout(200, null, { ref: false })])
         return records.splice(0)
       },
+      // The MQTT broker replies to this, although there is no such subscription.
+      ping: () => client.unsubscribeAsync('ping').catch(noteFailure),
       commitRecord: ({ sourceOffset }) => {
         acknowledgements.get(sourceOffset?.sequence)?.()
         acknowledgements.delete(sourceOffset?.sequence)

@@ -119,6 +119,10 @@ export class BinlogReader {
     return offset
   }
 
+  get isSilent(): boolean {
+    return this.#stream.isSilent
+  }
+
   /** Returns the next records. Their DDL is in the schema history by then, so no stored offset can be ahead of it. */
   async read(waitMs = WAIT_MS): Promise<ChangeEvent[]> {
     const batchSize = this.#capture.settings['max.batch.size']

@@ -125,6 +125,9 @@ export class BinlogTask implements SourceTask {
       this.#disconnect()
       if (this.#capture.context.signal.aborted || this.#startsAgainAfter(error)) return []
       throw captureFailure(this.#capture.settings, error)
+    } finally {
+      const isSilent = this.#work?.stream?.reader.isSilent
+      this.#capture.context.reportWait?.(isSilent ? 'the server sends neither binlog events nor heartbeats' : null)
     }
   }
 

@@ -146,6 +146,9 @@ export class CdcTask implements SourceTask {
       await this.#disconnect()
       if (this.#context.signal.aborted || error instanceof StreamReleased) return []
       throw captureFailure(this.#parts.settings, error)
+    } finally {
+      const isSilent = this.#connections?.changes?.stream.isSilent
+      this.#context.reportWait?.(isSilent ? 'PostgreSQL does not respond on the replication connection' : null)
     }
   }
 

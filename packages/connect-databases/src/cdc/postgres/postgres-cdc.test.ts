@@ -6,6 +6,7 @@ import {
   converters,
   Decimal,
   RetriableError,
+  type SourceContext,
   type SourcePosition,
   type SourceRecord,
   type SourceTask,
@@ -67,7 +68,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     settings: Record<string, string> = {},
     offset: SourcePosition | null = null,
     logger = sourceContext().logger,
-    signal = new AbortController().signal,
+    more: Partial<SourceContext> = {},
   ): Promise<SourceTask> {
     const { port, user, password } = database.server!
     const properties = {
@@ -86,7 +87,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     tasks.push(
       await postgresCdc.startTask(
         properties,
-        sourceContext({ properties, logger, signal, offsetOf: async () => stored }),
+        sourceContext({ properties, logger, offsetOf: async () => stored, ...more }),
       ),
     )
     return tasks.at(-1)!
@@ -96,11 +97,32 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     await sql('CREATE TABLE unwanted (id int PRIMARY KEY)')
     const stopping = new AbortController()
     const settings = { 'publication.name': 'unwanted', 'publication.autocreate.mode': 'filtered' }
-    const starting = start('unwanted', settings, null, undefined, stopping.signal)
+    const starting = start('unwanted', settings, null, undefined, { signal: stopping.signal })
     stopping.abort()
     await starting
     expect(await sql("SELECT pubname FROM pg_publication WHERE pubname = 'unwanted'")).toEqual([])
     expect(await slotValue('slot_name')).toBeUndefined()
+  })
+
+  it('reports a wait while the server does not respond on the replication connection', { tags: 'slow' }, async () => {
+    await sql('CREATE TABLE frozen (id int PRIMARY KEY)')
+    let wait: string | null = null
+    const reportWait = (reason: string | null) => {
+      wait = reason
+    }
+    const task = await start('frozen', { 'status.update.interval.ms': '500' }, null, undefined, { reportWait })
+    const pollUntil = (read: () => unknown) => expect.poll(() => task.poll().then(read), { timeout: PATIENCE_MS })
+    await pollUntil(() => slotValue('active_pid')).toMatch(/^\d+$/)
+    await sql('INSERT INTO frozen VALUES (1)')
+    await take(task, 1)
+    const sender = Number(await slotValue('active_pid'))
+    process.kill(sender, 'SIGSTOP')
+    try {
+      await pollUntil(() => wait).toMatch('does not respond')
+    } finally {
+      process.kill(sender, 'SIGCONT')
+    }
+    await pollUntil(() => wait).toBeNull()
   })
 
   it('takes a read-only incremental snapshot in which a change replaces its row, and sends notifications', async () => {

@@ -11,6 +11,8 @@ const WAITING_BYTES_MAX = 2 ** 19
  * The server replies to each status update, so after this long without a message the connection is considered broken.
  */
 const SILENCE_MS_MAX = 180_000
+/** A reply that takes this long shows in the task's status. */
+const OVERDUE_MS = 10_000
 /**
  * The connection is closed when its socket has been paused for this long and the task is not polled. A server cannot
  * shut down while it has changes to send, and it rejects all connections in the meantime.
@@ -36,6 +38,7 @@ export class ReplicationStream {
   #waiting: Message[] = []
   #waitingBytes = 0
   #silentMs = 0
+  #isSilent = false
   #failure: unknown
   #wake: (() => void) | undefined
 
@@ -80,6 +83,11 @@ export class ReplicationStream {
       if (code === NOT_IN_STATE) this.#fail(new ConnectError(`${message}. ${MISSING_PUBLICATION}`))
     })
     driver.query(query)
+  }
+
+  /** Whether the server's reply to a status update is overdue. */
+  get isSilent(): boolean {
+    return this.#isSilent
   }
 
   /** Returns all queued messages. If there are none, waits up to `waitMs` for one. */
@@ -138,6 +146,7 @@ export class ReplicationStream {
   #receive(chunk: Buffer): void {
     if (this.#failure !== undefined) return
     this.#silentMs = 0
+    this.#isSilent = false
     try {
       // The driver reuses the chunk's memory, so the message is decoded at once.
       const message = decodeMessage(chunk)
@@ -172,6 +181,7 @@ export class ReplicationStream {
     const isListening = this.#pauseTimer === undefined
     if (this.#silentMs > SILENCE_MS_MAX)
       this.#fail(new SqlError('PostgreSQL has stopped responding', { kind: 'transient' }))
+    this.#isSilent = this.#silentMs >= OVERDUE_MS
     if (isListening) this.#silentMs += intervalMs
     this.#sendStatus(this.#confirmedLsn, this.#confirmedLsn, isListening)
   }

@@ -14,6 +14,8 @@ import { ExactlyOnce } from './exactly-once.ts'
 /** The bounds of the exponential backoff between empty polls. */
 const IDLE_MIN_MS = 10
 const IDLE_MAX_MS = 250
+/** With the 20 seconds after which a call counts as waiting, a hang shows within half a minute. */
+const PING_EVERY_MS = 5_000
 
 const POLL: Stage = { name: 'TASK_POLL', className: 'org.apache.kafka.connect.source.SourceTask', label: 'The source' }
 const BAD_POLL_REMEDY =
@@ -72,6 +74,7 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
   try {
     host.started()
     delivery.begin(task)
+    if (task.ping !== undefined) pingRegularly(scope, task).catch((error: unknown) => scope.fail(error))
     for await (const polled of polls(scope, task, delivery)) {
       const records = polled.map(sourceRecord)
       const encoded = records.length === 0 ? [] : await encodeAll(records)
@@ -94,6 +97,19 @@ function watchProducer({ brokers, counters }: TaskScope): void {
       return written === before && counters.get('active') > 0
     },
   })
+}
+
+/** Without a ping, neither a long poll nor an empty one of a client that gets its data pushed can be told from a hang. */
+async function pingRegularly(scope: TaskScope, task: SourceTask): Promise<void> {
+  const { clock, counters, signal } = scope
+  for (let readCount = 0; !signal.aborted; await pause(clock, PING_EVERY_MS, signal)) {
+    const before = readCount
+    readCount = counters.get('read')
+    if (readCount !== before || scope.isPaused) continue
+    await scope.call('ping', () => scope.limit(task.ping!()))
+    scope.noteLogin('connector')
+    if (scope.renewCall('poll')) counters.set('caughtUpToMs', clock.now())
+  }
 }
 
 async function* polls(
@@ -135,7 +151,7 @@ function createPoller(scope: TaskScope, task: SourceTask): () => Promise<readonl
   return async () => {
     if (retry !== undefined && clock.monotonicMs() < retry.atMs) return []
     try {
-      const polled = (await scope.call('poll', () => task.poll())) ?? []
+      const polled = (await scope.call('poll', () => (task.ping ? task.poll() : scope.limit(task.poll())))) ?? []
       retry = undefined
       waits.set('call', null)
       // A task that is stopping or waiting can return without having reached its source.

@@ -87,7 +87,7 @@ export class SourceScene {
       startTask: async (properties, context) => {
         const task = await trial.startTask(
           () => plugin.startTask(properties, context),
-          ['poll', 'currentOffsets', 'commitRecord', 'commit'],
+          ['poll', 'ping', 'currentOffsets', 'commitRecord', 'commit'],
         )
         this.#acknowledges = task.commitRecord !== undefined || task.commit !== undefined
         return {

@@ -186,7 +186,9 @@ export class TaskRun extends JobRun {
       return { reason: `the call of ${this.#call} has not returned`, sinceMs }
     if (nowMs - this.#progress.timeMs >= SILENCE_MS)
       return { reason: 'the brokers do not acknowledge its records', sinceMs: this.#progress.timeMs }
-    const isUnproven = this.counters.get('written') === 0 && nowMs - (this.#startedMs ?? nowMs) < PROBATION_MS
+    // A call that began during the probation may be hanging like the one before the restart.
+    const isUnproven =
+      this.counters.get('written') === 0 && (sinceMs || nowMs) - (this.#startedMs ?? nowMs) < PROBATION_MS
     return isUnproven ? this.options.restart?.wait : undefined
   }
 

@@ -72,6 +72,15 @@ it('follows positions through heartbeats, events without a position, a file abov
   expect(() => stream.next()).toThrow(expect.objectContaining({ kind: 'transient' }))
 })
 
+it('counts as silent only while a heartbeat is overdue', async () => {
+  const packets: Buffer[] = []
+  const { stream } = await open(packets, { silenceMaxMs: 60_000 })
+  const isSilentAfter = (waitMs: number) => stream.wait(waitMs).then(() => stream.isSilent)
+  expect([await isSilentAfter(16_000), await isSilentAfter(4_000)]).toEqual([false, true])
+  packets.push(packet(27, 0))
+  expect(await isSilentAfter(1)).toBe(false)
+})
+
 it('asks for heartbeats, and gives up after an unbroken silence', async () => {
   const packets: Buffer[] = []
   const { stream, connection } = await open(packets, { silenceMaxMs: 1000 })

@@ -5,6 +5,11 @@ import { type BinlogEvent, EventType, HEADER_BYTES } from './binlog-events.ts'
 import type { GtidSet } from './gtid-set.ts'
 import { isStreamed, TransactionPayload } from './transaction-payload.ts'
 
+/** A heartbeat that is this late shows in the task's status. */
+const OVERDUE_MS = 5_000
+
+const findHeartbeatMs = (silenceMaxMs: number) => Math.ceil(silenceMaxMs / 4)
+
 export interface DumpRequest {
   readonly isMariadb: boolean
   /** The ID under which the connector appears as a replica. */
@@ -43,7 +48,7 @@ export class BinlogStream {
 
   static async open(connection: ServerConnection, request: DumpRequest): Promise<BinlogStream> {
     const { isMariadb, gtids, silenceMaxMs } = request
-    const heartbeatNanos = Math.ceil(silenceMaxMs / 4) * 1e6
+    const heartbeatNanos = findHeartbeatMs(silenceMaxMs) * 1e6
     // The long write timeout keeps the connection open while the connector is paused or Kafka is slow.
     await connection.query(`SET @master_binlog_checksum = @@global.binlog_checksum, net_write_timeout = 31536000,
       @source_binlog_checksum = @@global.binlog_checksum, @mariadb_slave_capability = 4,
@@ -60,6 +65,11 @@ export class BinlogStream {
     this.#hasChecksum = hasChecksum
     this.file = request.file
     this.#position = request.position
+  }
+
+  /** Whether the server's heartbeat is overdue. */
+  get isSilent(): boolean {
+    return this.#silenceMaxMs > 0 && this.#silentMs >= findHeartbeatMs(this.#silenceMaxMs) + OVERDUE_MS
   }
 
   /** Returns the next event, or undefined if the caller must `wait` for it. */

@@ -48,6 +48,10 @@ export class CommittedEvents {
     return this.#main.hasChangedFile
   }
 
+  get isSilent(): boolean {
+    return this.#source.isSilent
+  }
+
   /** Returns the next event, or undefined if the caller must `wait` for it. */
   next(): BinlogEvent | undefined {
     if (this.#work !== undefined) return undefined
