@@ -8,25 +8,32 @@ import { ensureTopic } from '../../storage/ensure-topic.ts'
 import { redact, traceOf } from '../redaction.ts'
 import type { TaskScope } from '../task-scope.ts'
 import type { Failure } from '../tolerance.ts'
+import type { SinkPartitions } from './sink-partitions.ts'
+import { WrittenLetters } from './written-letters.ts'
 
 const REPLICAS = 'errors.deadletterqueue.topic.replication.factor'
 const REASON_LENGTH_MAX = 1_000
 
-/** Writes a failed record to the dead letter queue. */
-export type WriteDeadLetter = (failure: Failure<ConsumedRecord>) => Promise<void>
+export interface DeadLetters {
+  readonly written: WrittenLetters
+  /** Writes a failed record to the dead letter queue, unless it is there already. */
+  write(failure: Failure<ConsumedRecord>): Promise<void>
+}
 
 /** Opens the dead letter queue, creating its topic if needed. Returns undefined if the sink has none. */
-export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter | undefined> {
+export async function openDeadLetters(scope: TaskScope, partitions: SinkPartitions): Promise<DeadLetters | undefined> {
   const { spec, brokers, counters } = scope
   const config = parseConfig(sinkSettings, spec.connector)
   const name = config['errors.deadletterqueue.topic.name']
   if (name === '') return undefined
-  await scope.withAdmin('dlq-adminclient', async (client) => {
+  const described = await scope.withAdmin('dlq-adminclient', async (client) => {
     const replicasMax =
       spec.connector[REPLICAS] === undefined ? (await client.admin.cluster.describe()).brokers.length : Infinity
     const replicationFactor = Math.min(config[REPLICAS], replicasMax)
     await ensureTopic(client, { name, partitions: 1, replicationFactor }, REPLICAS)
+    return scope.retrying(() => client.topic(name, { allowAutoTopicCreation: false }))
   })
+  const written = new WrittenLetters(scope, partitions, described.id ?? name)
   const producer: Producer = scope.producer({ 'client.id': scope.clientId('dlq-producer'), 'linger.ms': '0' })
   // Without the first check, a missing login or ACL would show only at the first bad record.
   let isChecked = false
@@ -46,7 +53,8 @@ export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter
       return undefined
     },
   })
-  return async (failure) => {
+  const write: DeadLetters['write'] = async (failure) => {
+    if (written.has(failure.item)) return
     const { key, value, headers, timestampMs } = failure.item
     const context = config['errors.deadletterqueue.context.headers.enable'] ? contextHeaders(scope, failure) : []
     counters.add('deadLetters')
@@ -59,6 +67,7 @@ export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter
         timestampMs: timestampMs < 0 ? undefined : timestampMs,
       })
       hasWritten = true
+      written.add(failure.item)
       scope.host.noteDeadLetter(shorten(redact(messageOf(failure.error), spec.secrets), REASON_LENGTH_MAX))
     } catch (cause) {
       counters.add('deadLetterFailures')
@@ -68,6 +77,7 @@ export async function openDeadLetters(scope: TaskScope): Promise<WriteDeadLetter
       pendingCount -= 1
     }
   }
+  return { written, write }
 }
 
 /** Throws if the brokers say that the client may not write to the topic. */

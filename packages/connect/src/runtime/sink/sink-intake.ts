@@ -5,7 +5,9 @@ import type { SinkRecord } from '../../record.ts'
 import type { Pipeline, Stage } from '../pipeline.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { type BatchOptions, type Failure, Tolerance } from '../tolerance.ts'
-import { openDeadLetters, type WriteDeadLetter } from './dead-letters.ts'
+import { type DeadLetters, openDeadLetters } from './dead-letters.ts'
+import type { SinkPartitions } from './sink-partitions.ts'
+import type { WrittenLetters } from './written-letters.ts'
 
 const PUT: Stage = { name: 'TASK_PUT', className: 'org.apache.kafka.connect.sink.SinkTask', label: 'The sink' }
 
@@ -23,7 +25,7 @@ export class SinkIntake {
   readonly #tolerance: Tolerance<ConsumedRecord>
   readonly #originals = new WeakMap<SinkRecord, ConsumedRecord>()
   readonly #pending = new Set<Promise<void>>()
-  #writeDeadLetter: WriteDeadLetter | undefined
+  #deadLetters: DeadLetters | undefined
   #lastDeadLetter: Promise<void> | undefined
   #hasUnhandledRecord = false
 
@@ -35,13 +37,13 @@ export class SinkIntake {
       pipeline,
       formatSourcePosition: formatPosition,
       onFailure: (failure) => {
-        this.#lastDeadLetter = this.#writeDeadLetter && this.#track(this.#writeDeadLetter(failure))
+        this.#lastDeadLetter = this.#deadLetters && this.#track(this.#deadLetters.write(failure))
       },
     })
   }
 
   get canReportErrors(): boolean {
-    return this.#writeDeadLetter !== undefined || this.#tolerance.isLogging
+    return this.#deadLetters !== undefined || this.#tolerance.isLogging
   }
 
   /** Whether a reported record would be skipped without a trace. */
@@ -49,8 +51,12 @@ export class SinkIntake {
     return this.#tolerance.isTolerant && !this.canReportErrors
   }
 
-  async open(): Promise<void> {
-    this.#writeDeadLetter = await openDeadLetters(this.scope)
+  get letters(): WrittenLetters | undefined {
+    return this.#deadLetters?.written
+  }
+
+  async open(partitions: SinkPartitions): Promise<void> {
+    this.#deadLetters = await openDeadLetters(this.scope, partitions)
   }
 
   async convert(
@@ -89,7 +95,7 @@ export class SinkIntake {
   }
 
   protected keepOriginal(record: SinkRecord, consumed: ConsumedRecord): void {
-    if (this.#writeDeadLetter !== undefined) this.#originals.set(record, consumed)
+    if (this.#deadLetters !== undefined) this.#originals.set(record, consumed)
   }
 
   async #convert(
@@ -122,7 +128,7 @@ export class SinkIntake {
   /** Serializes a record whose original bytes are unknown, such as a copy that the task modified. */
   async #rebuild(record: SinkRecord): Promise<ConsumedRecord> {
     const bytes =
-      this.#writeDeadLetter === undefined ? { key: null, value: null, headers: [] } : await this.pipeline.encode(record)
+      this.#deadLetters === undefined ? { key: null, value: null, headers: [] } : await this.pipeline.encode(record)
     const { originalTopic: topic, originalPartition: partition, originalOffset: offset } = record
     return { ...bytes, topic, partition, offset, timestampMs: record.timestamp ?? -1, timestampType: 'create' }
   }

@@ -55,7 +55,7 @@ export class SinkRunner implements SinkParts {
 
   async run(): Promise<void> {
     const scope = this.scope
-    await this.#positions.intake.open()
+    await this.#positions.intake.open(this.partitions)
     this.input = new SinkConsumer(scope, this.partitions, {
       fixed: this.#positions.consumerSettings,
       onPositionLost: (topic) => this.#order.reset(topic),
@@ -258,7 +258,9 @@ export class SinkRunner implements SinkParts {
     if (clock.monotonicMs() < this.#commitAtMs || signal.aborted) return
     this.#commitAtMs = clock.monotonicMs() + config['offset.flush.interval.ms']
     const flushed = await this.#flush(this.partitions.all, (error) => this.#writer.onFlushFailed(error))
-    void this.#committer.commit(this.input.consumer, flushed)
+    void this.#committer
+      .commit(this.input.consumer, flushed)
+      .then(() => this.#positions.intake.letters?.forgetCommitted())
     await this.#applySeeks()
   }
 
@@ -304,7 +306,7 @@ export class SinkRunner implements SinkParts {
     if (states.length === 0) return
     for (const { topic } of states) this.#order.reset(topic)
     try {
-      await this.#positions.onOpen?.(states)
+      await Promise.all([this.#positions.onOpen?.(states), this.#positions.intake.letters?.open(states)])
     } catch (error) {
       // The task has not opened them, and a commit would pass the gap at which it stops.
       for (const state of states) this.partitions.delete(state)
@@ -330,6 +332,7 @@ export class SinkRunner implements SinkParts {
     }
     for (const { topic } of closing) this.#order.reset(topic)
     this.#dropFromBatch(closing)
+    await this.#positions.intake.letters?.close(closing)
     try {
       await this.scope.call('close', () => this.task.close?.(closing.map(nameOf)))
     } finally {
