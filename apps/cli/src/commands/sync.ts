@@ -101,10 +101,7 @@ export function syncCommand(): Command {
       ),
     )
     .addOption(new Option('--to <url>', 'the same for the target').env('OTTLA_SYNC_TO'))
-    .option(
-      '--upgrade',
-      'let a sync of release 0.5 alter columns in place and restore lost tables; upgrade all workers first',
-    )
+    .option('--upgrade', 'give a sync of an earlier release the current settings; upgrade all workers first')
     .action(async (name, options) =>
       (await import('../sync/change-sync.ts')).updateSync(name, options).catch(explainFailure),
     )

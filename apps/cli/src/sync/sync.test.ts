@@ -163,6 +163,38 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
     await succeed('delete', 'crm', '--yes')
   })
 
+  test('stops only the table with a permanent SQL error, and waits while the whole target is missing', {
+    tags: 'long',
+  }, async () => {
+    const { postgres, mariadb, urlOf } = site
+    await postgres.sql('postgres', 'CREATE DATABASE desk')
+    await mariadb.sql('mysql', 'CREATE DATABASE desk_copy')
+    await postgres.sql('desk', 'CREATE TABLE notes (id int PRIMARY KEY); CREATE TABLE tickets (id int PRIMARY KEY)')
+    const places = ['--from', urlOf(postgres, 'desk'), '--to', urlOf(mariadb, 'desk_copy')]
+    await succeed('create', 'desk', '--defaults', 'safe-v2', ...places)
+    await succeed('verify', 'desk')
+    const expectStatus = (pattern: RegExp) =>
+      eventually(async () => expect((await site.sync('status', 'desk')).out).toMatch(pattern))
+
+    await mariadb.sql('desk_copy', 'CREATE TRIGGER broken BEFORE INSERT ON notes FOR EACH ROW DELETE FROM missing')
+    await postgres.sql('desk', 'INSERT INTO notes VALUES (1); INSERT INTO tickets VALUES (1)')
+    await expectStatus(/notes +stopped.*\n.*tickets +streaming.*missing' doesn't exist/s)
+    await succeed('verify', 'desk', 'tickets')
+    await mariadb.sql('desk_copy', 'DROP TRIGGER broken')
+    await succeed('repair', 'desk', 'notes')
+    await succeed('verify', 'desk')
+
+    const move = (from: string, to: string) =>
+      `CREATE DATABASE ${to}; RENAME TABLE ${from}.notes TO ${to}.notes, ${from}.tickets TO ${to}.tickets; DROP DATABASE ${from};`
+    const [session] = await mariadb.sql('mysql', "SELECT id FROM information_schema.processlist WHERE db = 'desk_copy'")
+    await mariadb.sql('mysql', `${move('desk_copy', 'desk_away')} KILL ${session}`)
+    await postgres.sql('desk', 'INSERT INTO tickets VALUES (2)')
+    await expectStatus(/waiting.*Unknown database/s)
+    await mariadb.sql('mysql', move('desk_away', 'desk_copy'))
+    await eventually(() => succeed('verify', 'desk'))
+    await succeed('delete', 'desk', '--yes')
+  })
+
   test('names an open transaction and missing extensions, and has the right types after the advice', {
     tags: 'long',
   }, async () => {

@@ -118,7 +118,6 @@ export function jdbcSinkSettings(name: string, { jdbcUrl, user, password }: Data
     'schema.evolution': 'replace',
     // biome-ignore lint/suspicious/noTemplateCurlyInString: the connector's own placeholder
     'collection.name.format': '${table}',
-    'flush.max.retries': String(2 ** 31 - 1),
     ...sinkSettings(name),
   }
 }

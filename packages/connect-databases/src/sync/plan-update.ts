@@ -36,8 +36,14 @@ export async function planUpdate({
       ...source,
       ...(from && (await loginOfSource(name, source, from))),
     },
-    sink: { ...sink, ...(to && (await loginOfSink(sink, to))) },
+    sink: { ...(upgrades ? withoutEndlessRetries(sink) : sink), ...(to && (await loginOfSink(sink, to))) },
   }
+}
+
+/** Up to release 0.6, a sync set this to outlast an outage. It also made the sink retry a permanent error for ever. */
+function withoutEndlessRetries(sink: Properties): Properties {
+  const { 'flush.max.retries': count, ...others } = sink
+  return count === String(2 ** 31 - 1) ? others : sink
 }
 
 async function loginOfSource(name: string, settings: Properties, given: DatabaseAddress): Promise<Properties> {

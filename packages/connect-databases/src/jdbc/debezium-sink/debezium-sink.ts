@@ -27,7 +27,8 @@ export const debeziumSink = defineSink({
   start: (settings, given) => {
     throwIfProblems(debeziumSinkProblems(settings))
     // Unlike Confluent's sink, Debezium's does not pass settings with the prefix `connection.` to the driver.
-    const context: typeof given = Object.create(given, { properties: { value: {} } })
+    const kept = Object.entries(given.properties).filter(([name]) => !name.startsWith('connection.'))
+    const context: typeof given = Object.create(given, { properties: { value: Object.fromEntries(kept) } })
     const sinkSettings = toSinkSettings(settings)
     const chooseColumn = settings['schema.evolution'] === 'replace' ? exactColumn : debeziumColumn
     return new JdbcSinkTask(sinkSettings, context, {

@@ -12,6 +12,7 @@ import { mysql } from '../../mysql/mysql-dialect.ts'
 import type { Column, Connection, Statement } from '../../sql/database.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { settingsOf, sinkRecord, testContext } from '../../testing/fixtures.ts'
+import { debeziumSink } from '../debezium-sink/debezium-sink.ts'
 import { sinkSettings } from './sink-settings.ts'
 import { JdbcSinkTask } from './sink-task.ts'
 import { TRUNCATION } from './sink-variant.ts'
@@ -131,6 +132,20 @@ it.each([
   const expected = { name: 'RetriableError', retryDelayMs: 3000, retryLimit: { setting: 'max.retries', count } }
   for (let attempt = 0; attempt < 12; attempt++)
     await expect(task.put([rowOf({ id: 1 })])).rejects.toMatchObject(expected)
+})
+
+it('treats any error with which a server rejects its session like a rejected login', async () => {
+  const { task } = start({})
+  vi.mocked(mysql.connect).mockRejectedValue(new SqlError("Unknown database 'shop'", { kind: 'other' }))
+  await expect(task.put([rowOf({ id: 1 })])).rejects.toMatchObject({ cause: { failureClass: 'login' } })
+})
+
+it("gives a rejected login all retries that the config of Debezium's sink sets", async () => {
+  start({})
+  vi.mocked(mysql.connect).mockRejectedValue(new SqlError('no', { kind: 'other', failureClass: 'login' }))
+  const properties = { 'connection.url': 'jdbc:mysql:shop', 'flush.max.retries': '100' }
+  const task = await debeziumSink.startTask(properties, sinkContext({ properties }))
+  await expect(task.put([rowOf({ id: 1 })])).rejects.toMatchObject({ retryLimit: { count: 100 } })
 })
 
 it('counts other consecutive failures against max.retries, apart from that of an old connection', async () => {

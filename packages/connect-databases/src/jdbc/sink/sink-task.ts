@@ -108,12 +108,13 @@ export class JdbcSinkTask implements SinkTask {
     } catch (error) {
       if (!(error instanceof SqlError)) throw error
       const wasFresh = this.#isFresh
+      const cause = this.#database.isConnected ? error : this.#asConnectFailure(error)
       await this.#reset()
       // Retry at once if the connection and the cached `RowPlan`s were created before this `put`. The server may have
       // closed the idle connection, or the table may have changed.
       if (!wasFresh) return this.put(records)
       this.#core.waiting.status.endAll()
-      throw this.#retryOrFail(error)
+      throw this.#retryOrFail(cause)
     }
     this.#retries = 0
     this.#isFresh = false
@@ -153,6 +154,12 @@ export class JdbcSinkTask implements SinkTask {
     this.#plans.clear()
     this.#isFresh = true
     await this.#database.disconnect()
+  }
+
+  /** A server or its pooler can reject a session with any error, for example while its database is being restored. */
+  #asConnectFailure(error: SqlError): SqlError {
+    if (error.failureClass !== 'permanent' || this.#database.dialect.name === 'SQLite') return error
+    return new SqlError(error.message, { kind: 'other', code: error.code, failureClass: 'login' })
   }
 
   #retryOrFail(cause: SqlError): Error {
@@ -205,7 +212,7 @@ export class JdbcSinkTask implements SinkTask {
         // The keys come first. A retry skips the records whose rows are written, and a row without its key would be deleted.
         await this.#write(keys, 'keys')
         await this.#write(rows)
-        await copies?.storeSteps()
+        await copies?.storeSteps((error) => this.#isFaultOfTable(error))
       },
       classify: (error) => {
         const failure = this.#classify(error, buffer.plan)

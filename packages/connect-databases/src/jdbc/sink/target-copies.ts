@@ -115,12 +115,19 @@ export class TargetCopies {
   }
 
   /** Call it when the admitted rows are written, and before their offsets are committed. */
-  async storeSteps(): Promise<void> {
+  async storeSteps(isFaultOfTable: (error: unknown) => error is Error): Promise<void> {
+    const { stopped } = this.#parts.core
     for (const [key, copy] of this.#copies) {
-      if (copy.read === undefined || copy.read.step === copy.step || this.#parts.core.stopped?.has(key.split(' ')[0]!))
-        continue
-      await copy.table.storeStep(copy.step, copy.offset)
-      copy.read = { ...copy.read, step: copy.step }
+      const originalTopic = key.split(' ')[0]!
+      if (copy.read === undefined || copy.read.step === copy.step || stopped?.has(originalTopic)) continue
+      try {
+        await copy.table.storeStep(copy.step, copy.offset)
+        copy.read = { ...copy.read, step: copy.step }
+      } catch (error) {
+        if (stopped === undefined || !isFaultOfTable(error)) throw error
+        const problem = `the progress of its read cannot be stored: ${error.message}`
+        await stopped.stop({ originalTopic, originalOffset: copy.offset }, problem)
+      }
     }
   }
 
