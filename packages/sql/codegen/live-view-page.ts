@@ -1,8 +1,11 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { TIME_FIELDS, TIME_PATTERNS, TRUNCATIONS } from '../src/functions/postgres/times.ts'
-import { AGGREGATES, FUNCTIONS } from '../src/plan/postgres/calls.ts'
-import { DIFFERENCES } from '../src/syntax/postgres/differences.ts'
+import { AGGREGATES } from '../src/plan/postgres/aggregates.ts'
+import { FUNCTIONS } from '../src/plan/postgres/calls.ts'
+import { WINDOW_FUNCTIONS } from '../src/plan/postgres/windows.ts'
+import { PARTITION_ROWS_MAX } from '../src/run/streams/table-window.ts'
+import { CAVEATS, DIFFERENCES } from '../src/syntax/postgres/differences.ts'
 import { FREE_SCALE, OPAQUE_TYPES } from '../src/types/postgres-type.ts'
 
 export const PAGE_PATH = 'docs/reference/live-view-sql.md'
@@ -19,7 +22,7 @@ export function formatLiveViewPage(): string {
 
 # The SQL of live views
 
-The query of [a live view](../sql/live-views.md) has the result that it has in PostgreSQL, or \`ottla plan\` rejects it and names the part.
+The query of [a live view](../sql/live-views.md) has the result that it has in PostgreSQL, or \`ottla plan\` names the part, in an error or [a warning](#warnings).
 That includes nulls, the average of integers, the digits of a quotient, rounding in casts, and microseconds. The time zone, the collation and the search path are those of the sync's user.
 A test compares random queries with PostgreSQL, through random changes and migrations.
 
@@ -27,17 +30,19 @@ A test compares random queries with PostgreSQL, through random changes and migra
 
 | Part | Forms |
 |---|---|
-| Clauses | Inner, outer and cross joins, \`USING\`, \`WITH\`, subqueries in \`FROM\`, \`WHERE\`, \`GROUP BY\` with positions, aliases or a primary key, \`HAVING\`, \`DISTINCT\`, \`UNION\`. \`ORDER BY\` has no effect on a table. |
-| \`DISTINCT ON\` | Keeps the first row in the order of \`ORDER BY\`. Of rows that tie, it keeps any, as PostgreSQL does, so end the order with a key. |
-| Subqueries in expressions | \`EXISTS\`, \`NOT EXISTS\`, \`IN\`, and one value: an aggregate, or a row found by its key. Their \`WHERE\` can equate their values with the outer row's. Without that, each change of the result is joined with all outer rows again. |
-| Types | Integers, \`numeric\`, \`real\`, \`double precision\`, \`boolean\`, \`text\`, \`varchar\`, \`uuid\`, enums, \`date\`, \`timestamp\`, \`timestamptz\`, and their domains |
+| The text | A query, or one \`CREATE [OR REPLACE] [MATERIALIZED] VIEW\`, whose name and options are not used |
+| \`FROM\` | Tables, views of the source, subqueries, \`WITH\`, \`VALUES\`, or none. Inner, outer, cross and \`LATERAL\` joins, and \`USING\`. |
+| Other clauses | \`WHERE\`, \`GROUP BY\` with positions, aliases or a primary key, \`HAVING\`, \`DISTINCT\`, \`DISTINCT ON\`, \`UNION\`, \`INTERSECT\`, \`EXCEPT\`, \`LIMIT\`, \`OFFSET\`. \`ORDER BY\` only chooses rows, because a table has no order. |
+| Subqueries in expressions | One value, \`EXISTS\`, \`IN\`, \`NOT IN\`, \`ANY\`, \`ALL\` and \`ARRAY\` |
+| Types | Integers, \`numeric\`, \`real\`, \`double precision\`, \`boolean\`, \`text\`, \`varchar\`, \`character\`, \`uuid\`, enums, \`date\`, \`time\`, \`timestamp\`, \`timestamptz\`, their domains, and arrays of one dimension |
 | Types that are passed on, but not compared | ${list(OPAQUE_TYPES)} |
-| Operators | Arithmetic, comparisons, \`CASE\`, \`BETWEEN\`, \`IN (...)\`, \`= ANY (ARRAY[...])\`, \`IS\`, \`LIKE\`, \`ILIKE\`, \`\\|\\|\`, \`::\`, \`CAST\`, \`AT TIME ZONE\`, \`COLLATE "C"\`, \`->\` and \`->>\` with a name, a time plus or minus a literal interval |
-| Aggregates, with \`DISTINCT\` and \`FILTER\` | ${list(AGGREGATES.keys())} |
+| Operators | Arithmetic, comparisons, \`CASE\`, \`BETWEEN\`, \`IN (...)\`, \`= ANY (array)\`, \`IS\`, \`LIKE\`, \`ILIKE\`, \`\\|\\|\`, \`::\`, \`CAST\`, \`AT TIME ZONE\`, \`COLLATE "C"\`, \`->\` and \`->>\` with a name, a time plus or minus a literal interval, a difference of times |
+| Aggregates, with \`DISTINCT\`, \`ORDER BY\` and \`FILTER\` | ${list(AGGREGATES.keys())} |
+| Window functions | ${list(WINDOW_FUNCTIONS.keys())}, and the aggregates before \`string_agg\` |
 | Functions | ${list([...FUNCTIONS.keys(), 'trim'].sort())} |
 | Units of \`date_trunc\` | ${list(TRUNCATIONS.keys())} |
 | Fields of \`extract\` | ${list(TIME_FIELDS.keys())}, and \`epoch\`, also of a difference of times |
-| Patterns of \`to_char\` | ${list(TIME_PATTERNS.keys())} |
+| Patterns of \`to_char\` | ${list(TIME_PATTERNS.keys())}, \`FM\`, and text in double quotes |
 
 ## Rejected
 
@@ -47,11 +52,32 @@ ${Object.values(DIFFERENCES)
   .map(([subject, advice]) => `| ${subject} | ${advice} |`)
   .join('\n')}
 
+## Warnings
+
+\`plan\` names each of these, and the view runs.
+
+| Warning | Remedy |
+|---|---|
+${Object.values(CAVEATS)
+  .map(([problem, advice]) => `| ${problem} | ${advice} |`)
+  .join('\n')}
+
+## Cost
+
+Most changes take constant time. These take more:
+
+| Part | One change costs |
+|---|---|
+| A join, or a subquery that uses the outer row, without an equality | The rows of the other side |
+| A subquery that does not use the outer row | All outer rows, if its result changes |
+| A window function | The rows of its partition, once for all changes of a commit. A \`row_number\` that the outer query limits, and \`LIMIT\`, cost only the rows that they keep, up to 1,000. |
+| An aggregate from \`string_agg\` on | The values of its group |
+
 ## Failures and limits
 
 | Case | The view |
 |---|---|
-| A divisor is zero, which fails the whole query in PostgreSQL | Has a null there, because a part of a transaction can cause that too. \`plan\` warns of a divisor that neither \`NULLIF\` nor \`CASE\` guards. |
+| A partition of a window function has more than ${PARTITION_ROWS_MAX.toLocaleString('en')} rows, or the values that a group collects outgrow a record, which has 1 MB by default | Stops |
 | An \`integer\` or a \`numeric(p, s)\` overflows in an expression, which fails in PostgreSQL | Has the exact value |
 | A \`bigint\` overflows, or a string cannot be cast | Stops. Fix the row or the query, and run \`apply\` again. |
 | A float is \`NaN\` or infinite, a year is outside 1 to 9999, or a \`numeric\` without a scale has more than ${FREE_SCALE} decimal places | Stops, and names the column |

@@ -5,8 +5,10 @@ type Kind = 'int' | 'num' | 'any' | 'dbl' | 'text' | 'bool' | 'ts' | 'tz' | 'dat
 export const TABLES = ['a', 'b', 'c']
 
 const COLUMNS = `id int PRIMARY KEY, k int, i int, l bigint, n numeric(9, 3), f numeric, d float8, r real, s text, v varchar(12), y boolean,
-  t timestamp, z timestamptz, day date, u uuid, e mood, j jsonb, pad char(4)`
-export const SCHEMA = `CREATE TYPE mood AS ENUM ('sad', 'ok'); ${TABLES.map((name) => `CREATE TABLE ${name} (${COLUMNS})`).join('; ')}`
+  t timestamp, z timestamptz, day date, u uuid, e mood, j jsonb, pad char(4), clock time, tags varchar(9)[], marks int[]`
+export const SCHEMA = `CREATE TYPE mood AS ENUM ('sad', 'ok'); ${[...TABLES, 'empty'].map((name) => `CREATE TABLE ${name} (${COLUMNS})`).join('; ')};
+  CREATE VIEW sums (e, total) AS SELECT e, sum(i) FROM b WHERE y IN (true, false) GROUP BY e;
+  CREATE VIEW large_sums AS SELECT * FROM sums WHERE total > (SELECT min(i) FROM c)`
 
 const TEXTS = ["''", "'a'", "'Ab'", "' a b '", "'É𝄞ß'", "'ﬁ'", "'a%_'", "'İi'", "'12'", "'o''k'"]
 const TIMES = [
@@ -44,6 +46,11 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
       '(DATE - DATE)',
       'greatest(INT, INT)',
       'nullif(INT, INT)',
+      'cardinality($.tags)',
+      'array_length(array_remove($.marks, NULL), 1)',
+      'length($.pad)',
+      '(ARRAY[INT, INT])[SMALL]',
+      'jsonb_array_length(to_jsonb($.marks))',
     ],
   ],
   num: [
@@ -70,6 +77,10 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
       'extract(epoch FROM TZ)',
       'extract(epoch FROM TS - TS)',
       'extract(isodow FROM DATE)',
+      'extract(day FROM TZ - TZ)',
+      'extract(minute FROM TS - TS)',
+      'extract(hour FROM $.clock)',
+      'extract(epoch FROM $.clock - (TS)::time)',
     ],
   ],
   any: [
@@ -92,6 +103,7 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
     "date_part('FIELD', TZ)",
     'abs(DBL)',
     '($.r * 2)',
+    '($.r * $.r - (NUM)::real)::float8',
     'CAST(INT AS double precision)',
   ],
   text: [
@@ -129,6 +141,17 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
       "($.j ->> 'y')",
       'least(TEXT COLLATE "C", TEXT)',
       'nullif(TEXT, TEXT)',
+      `to_char(TS, 'FMMonth Mon DAY Dy FMDD, YY "Q"Q IYYY-"W"IW HH12:MI am')`,
+      'lpad(TEXT, SMALL, TEXT)',
+      'rpad(TEXT, 5)',
+      'md5(TEXT)',
+      'upper($.pad)',
+      "coalesce($.pad, 'no ')::text",
+      'concat(TS, TZ, DBL, $.r, $.clock, $.d * 1e10, $.d / 1e9)',
+      "array_to_string($.tags, '|')",
+      "json_build_object('a', TEXT, 'b', $.n, 'é', BOOL, 1, TZ, 'j', $.j, 'm', $.marks, 'l', json_build_array(TS, DATE, DBL, NULL, $.e, $.pad))::text",
+      "jsonb_build_object('zz', TEXT, 'b', $.tags, 'b', INT, 'aaa', json_build_object('y', $.r, 'x', '[1.50,1e2]'::json))::text",
+      'coalesce($.j, \'{ "a":[] }\')::text',
     ],
   ],
   bool: [
@@ -167,6 +190,14 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
       "($.e <> 'sad'::mood)",
       `($.u = ${UUIDS[0]!.toUpperCase()})`,
       '($.u < $.u)',
+      "($.pad = 'x ')",
+      "($.pad IN ('x', 'y'))",
+      "($.pad LIKE 'x')",
+      "($.clock < '02:30')",
+      "(TS - TS > interval '1 month 3 hours')",
+      '(TEXT = ANY ($.tags))',
+      '(INT <> ALL ($.marks))',
+      "(INT = ANY ('{1,2}'))",
     ],
     "((TEXT)::text = ANY ((ARRAY['a'::character varying, 'Ab'::character varying])::text[]))",
   ],
@@ -226,10 +257,15 @@ const AGGREGATES = [
     'count(*) FILTER (WHERE BOOL)',
     'sum(NUM) FILTER (WHERE BOOL)',
     'coalesce(sum(NUM), 0) / count(*)',
+    'stddev(INT)',
+    'var_pop($.n)',
+    `string_agg(DISTINCT TEXT COLLATE "C", ', ')`,
+    'array_agg(DISTINCT INT) FILTER (WHERE BOOL)',
+    'percentile_cont(0.3) WITHIN GROUP (ORDER BY INT)',
   ],
 ]
 
-/** Subqueries in expressions, and DISTINCT ON. The placeholders are over the table `b`. */
+/** The forms of whole queries. The placeholders are over the table `b`. No order leaves the result open. */
 const SHAPES = [
   `SELECT id, (SELECT count(*) FROM b WHERE k = a.id) AS x, (SELECT avg(NUM) + count(DISTINCT INT) FROM b WHERE a.k = b.k AND a.y AND id > 3) AS y,
     (SELECT coalesce(TEXT, 'none') FROM b WHERE b.id = a.k + 1) AS z, EXISTS (SELECT * FROM b WHERE b.e = a.e AND b.k = a.i LIMIT 1) FROM a`,
@@ -241,6 +277,44 @@ const SHAPES = [
   `SELECT a.id, x.id AS last, x.s FROM a LEFT JOIN (SELECT DISTINCT ON (b.k, b.e) b.k, b.e, b.id, b.s FROM b JOIN c ON c.k = b.k
     ORDER BY b.k, b.e, TEXT COLLATE "C" DESC NULLS LAST, DBL, b.id) x ON x.k = a.k AND x.e = a.e`,
   'SELECT DISTINCT ON (e) e, k, count(*) FROM b GROUP BY e, k ORDER BY e, count(*) DESC, sum(NUM), k',
+  // Aggregates without GROUP BY, and a SELECT without FROM
+  `SELECT count(*) AS n, count(DISTINCT INT) AS d, avg(NUM) AS x, max(TZ) - min(TZ) AS span, bool_or(BOOL) AS y, (SELECT count(*) FROM c) AS z FROM b WHERE id > 5
+    UNION ALL SELECT count(*), 0, sum(n), NULL, every(y), 1 FROM empty UNION ALL SELECT count(*), 1, 1, NULL, NULL, 2 FROM c HAVING count(*) % 2 = 0`,
+  `SELECT (SELECT count(*) FROM empty) AS none, (SELECT count(*) * 100 / NULLIF((SELECT count(*) FROM a), 0) FROM b WHERE BOOL) AS share, v.*,
+    (SELECT s FROM c WHERE id = 3) AS one FROM (VALUES (1, 'a'), (2.5, NULL)) v (x, y)`,
+  // Collected values. The floats are small integers, whose sums are exact in any order.
+  `SELECT a.id, string_agg(TEXT, '; ' ORDER BY b.z DESC, b.id) AS x, array_agg(b.n ORDER BY b.id DESC) AS numbers, count(b.*) AS n,
+    coalesce(array_agg(DISTINCT b.day) FILTER (WHERE b.y), '{}') AS days, array_remove(array_agg(b.s ORDER BY b.id), NULL) AS texts, (array_agg(b.u ORDER BY b.id))[1] AS first,
+    coalesce(json_agg(json_build_object('id', b.id, 'at', TZ) ORDER BY b.id) FILTER (WHERE b.id > 2), '[]'::json)::text AS list,
+    jsonb_object_agg(b.id, b.j) FILTER (WHERE b.id > 0) AS map, (json_object_agg(b.id, b.marks ORDER BY b.id) FILTER (WHERE b.id > 0))::text AS object,
+    jsonb_array_length(jsonb_agg(DISTINCT jsonb_build_object('y', b.y))) AS kinds, json_agg(b.tags ORDER BY b.id)::text AS nested,
+    mode() WITHIN GROUP (ORDER BY b.i) AS usual, percentile_disc(0.5) WITHIN GROUP (ORDER BY b.t DESC) AS middle,
+    sum(b.i::float8) AS total, avg(b.k::real) AS mean, sum(b.i::real) AS small, stddev_pop(NUM) AS spread, a.tags, a.clock, a.pad
+    FROM a LEFT JOIN b ON b.k = a.id GROUP BY a.id`,
+  `SELECT k, json_agg(x ORDER BY id)::text AS all_rows, ARRAY(SELECT c.i FROM c WHERE c.k = x.k ORDER BY c.id) AS others
+    FROM (SELECT id, k, s, t, j FROM b) x GROUP BY k`,
+  // Window functions
+  `SELECT id, row_number() OVER w AS a, rank() OVER (ORDER BY INT DESC) AS b, dense_rank() OVER (PARTITION BY e ORDER BY i) AS c, ntile(4) OVER w AS d,
+    percent_rank() OVER (PARTITION BY e ORDER BY i) AS e, cume_dist() OVER (ORDER BY y) AS f, lag(TEXT) OVER w AS g, lead(n, 2, 0) OVER w AS h,
+    first_value(j) OVER w AS i, last_value(i) OVER (ORDER BY id ROWS BETWEEN CURRENT ROW AND 2 FOLLOWING) AS j, sum(NUM) OVER (ORDER BY k) AS k,
+    avg(INT) OVER (ORDER BY id ROWS 2 PRECEDING) AS l, count(*) FILTER (WHERE BOOL) OVER () AS m, max(TZ) OVER (PARTITION BY k) AS n, t - lag(t) OVER w AS o
+    FROM b WINDOW w AS (PARTITION BY y ORDER BY TS DESC, id)`,
+  `SELECT * FROM (SELECT k, e, round(100.0 * count(*) / sum(count(*)) OVER (PARTITION BY e), 2) AS share, rank() OVER (ORDER BY sum(NUM)) AS place FROM b GROUP BY k, e) x
+    JOIN (SELECT id, k AS k2, row_number() OVER (PARTITION BY k ORDER BY z, id) AS number FROM c) y ON y.k2 = x.k AND number <= 2`,
+  // LIMIT and set operators
+  `(SELECT k, count(*) AS n FROM b GROUP BY k ORDER BY n DESC, k LIMIT 3 OFFSET 1) UNION ALL (SELECT DISTINCT i, 0 FROM a ORDER BY 1 OFFSET 2)
+    UNION ALL (SELECT k, i FROM a EXCEPT SELECT k, 1 FROM b INTERSECT SELECT k, 1 FROM c) UNION ALL (SELECT id, 5 FROM a UNION SELECT k, 5 FROM b ORDER BY 1 FETCH FIRST 2 ROWS ONLY)`,
+  // Subqueries with nulls, with any use of the outer row, and LATERAL
+  `SELECT id, i IN (SELECT k FROM b WHERE b.e = a.e) AS x, k NOT IN (SELECT i FROM empty) AS y, i >= ALL (SELECT INT FROM b WHERE b.k = a.k) AS z,
+    i <> ANY (SELECT i FROM c WHERE c.k = a.id) AS w, (SELECT b.s FROM b WHERE b.k = a.k ORDER BY b.t DESC, b.id LIMIT 1) AS latest,
+    (SELECT max(c.n) FROM c WHERE c.id + 0 = a.k GROUP BY c.id) AS only_one FROM a WHERE id NOT IN (SELECT k FROM c WHERE k > 5)`,
+  `SELECT a.id, c.id AS other, (SELECT count(*) FROM b WHERE b.n > coalesce(c.n, 0) OR b.k = a.k) AS x, (SELECT sum(b.i * a.i) + a.k FROM b WHERE b.e = a.e) AS y,
+    (SELECT e FROM b WHERE b.id < a.id GROUP BY e ORDER BY count(*) DESC, min(id) LIMIT 1) AS z,
+    EXISTS (SELECT 1 FROM b WHERE b.k = a.k GROUP BY e HAVING count(*) > a.i) AS w, (SELECT count(*) FROM b WHERE b.k = a.id HAVING count(*) > 1) AS v
+    FROM a LEFT JOIN c ON c.id = a.k`,
+  `SELECT a.id, x.*, y.*, z.twice, s.total FROM a LEFT JOIN LATERAL (SELECT b.id AS b_id, rank() OVER (ORDER BY b.i) AS place FROM b WHERE b.k = a.k ORDER BY b.id LIMIT 2) x ON true
+    CROSS JOIN LATERAL (SELECT count(*) AS n, sum(c.n) AS amount FROM c WHERE c.k = x.b_id) y, LATERAL (SELECT a.i * 2 AS twice) z, large_sums s WHERE s.e = a.e`,
+  'SELECT pad, clock, tags, count(*) FROM b GROUP BY 1, 2, 3',
 ]
 
 const WORDS: Readonly<Record<string, readonly string[]>> = {
@@ -304,7 +378,7 @@ export class RandomViews {
       case 2:
         return `UPDATE ${table} SET k = ${values[0]}, n = ${values[3]} WHERE id % 5 = ${id % 5}`
       default: {
-        const names = 'k, i, l, n, f, d, r, s, v, y, t, z, day, u, e, j, pad'
+        const names = 'k, i, l, n, f, d, r, s, v, y, t, z, day, u, e, j, pad, clock, tags, marks'
         return `INSERT INTO ${table} (id, ${names}) VALUES (${id}, ${values}) ON CONFLICT (id) DO UPDATE SET (${names}) = (${names.replace(/\w+/g, 'excluded.$&')})`
       }
     }
@@ -360,6 +434,9 @@ export class RandomViews {
         this.#pick(['true', 'false']),
       ],
       ...[time(), time().replace(/'$/, "+00'"), time(), this.#pick(UUIDS), this.#pick(["'sad'", "'ok'"]), json, "'x'"],
+      this.#pick(["'02:30'", "'00:00:00.000001'", "'24:00'"]),
+      this.#pick(["'{}'", `'{a,NULL,"b \\"c"}'`, "'{Ab}'"]),
+      this.#pick(["'{}'", "'{1,NULL}'", "'{3,0,3}'"]),
     ].map((value) => (this.#below(7) === 0 ? 'NULL' : value))
   }
 

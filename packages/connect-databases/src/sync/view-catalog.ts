@@ -21,11 +21,15 @@ const TABLES = `WITH RECURSIVE typed (owner, number, name, type, modifier, colla
     FROM typed JOIN pg_type t ON t.oid = type AND typtype <> 'd' LEFT JOIN pg_collation l ON l.oid = collated GROUP BY owner)
   SELECT json_strip_nulls(json_build_object('schema', nspname, 'name', relname, 'columns', coalesce(list, '[]'),
     'key', array(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (k.numbers)),
-    'problem', CASE WHEN relkind IN ('v', 'm') THEN 'it is a view; write its query as a subquery' WHEN relkind = 'f' THEN 'it is a foreign table'
+    'definition', CASE WHEN relkind = 'v' AND NOT secured THEN pg_get_viewdef(c.oid) END,
+    'problem', CASE WHEN relkind = 'v' AND secured THEN 'it is a view of a table with policies; write its query as a subquery'
+      WHEN relkind = 'm' THEN 'it is a materialized view; write its query as a subquery' WHEN relkind = 'f' THEN 'it is a foreign table'
       WHEN relpersistence <> 'p' THEN 'it is unlogged' WHEN relispartition THEN 'it is a partition; read its table'
       WHEN relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) THEN 'other tables inherit from it'
-      WHEN row_security_active(c.oid) THEN 'its policies hide rows from the user, but not from the log' END))::text
+      WHEN row_security_active(c.oid) THEN 'its policies hide rows from the user, but not from the log; if the view may have all rows, run ALTER ROLE ' || quote_ident(current_user) || ' BYPASSRLS' END))::text
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace LEFT JOIN described ON owner = c.oid
+  CROSS JOIN LATERAL (SELECT EXISTS (SELECT FROM pg_rewrite r JOIN pg_depend d ON d.classid = r.tableoid AND d.objid = r.oid
+    JOIN pg_class u ON u.oid = d.refobjid WHERE r.ev_class = c.oid AND u.relrowsecurity) AS secured) s
   LEFT JOIN LATERAL ${tableKeyOf('c.oid')} k ON true
   WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname !~ '^pg_' AND nspname <> 'information_schema'`
 
@@ -40,7 +44,7 @@ interface Locale {
 export async function readViewCatalog(connection: Connection) {
   const { database, encoding, ...facts } = JSON.parse(String(await queryTexts(connection, FACTS)))
   const tables = (await queryTexts(connection, TABLES)).map(
-    ([json]) => JSON.parse(json!) as { schema: string; name: string },
+    ([json]) => JSON.parse(json!) as { schema: string; name: string; definition?: string },
   )
   return { database: { ...facts, ...describeLocale(database, encoding) } as object, tables }
 }

@@ -27,10 +27,13 @@ export interface TableName {
 }
 
 /** Each method throws for a URL or a database that it cannot use, and changes nothing. */
+/** A view has a `definition` if a live view can read it. */
+export type SourceRelation = TableName & { readonly definition?: string }
+
 export interface Databases {
   planSync(request: SyncRequest): Promise<PlannedSync>
   /** Returns the settings and tables of a PostgreSQL database, in the form in which the SQL server plans a view. */
-  describeSource(url: string): Promise<{ readonly database: object; readonly tables: readonly TableName[] }>
+  describeSource(url: string): Promise<{ readonly database: object; readonly tables: readonly SourceRelation[] }>
   /** `target` names the database without its login. */
   planViewSink(view: string, topic: string, url: string): { readonly config: Settings; readonly target: string }
   inspectViewTarget(

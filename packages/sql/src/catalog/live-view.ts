@@ -60,6 +60,13 @@ export interface DatabaseTable {
   readonly start?: number
 }
 
+/** A view of the database, whose query takes the place of its name. */
+export interface DatabaseView {
+  readonly schema: string
+  readonly name: string
+  readonly definition: string
+}
+
 /** The argument of APPLY VIEW. `ottla apply` reads the tables and facts from the source database. */
 export interface ViewRequest {
   readonly name: string
@@ -71,6 +78,7 @@ export interface ViewRequest {
   readonly placeholder: string
   readonly database: DatabaseFacts
   readonly tables: readonly DatabaseTable[]
+  readonly views?: readonly DatabaseView[]
 }
 
 export const APPLY_AGAIN = 'Run ottla apply again, which computes the view from a new read of its tables'

@@ -47,7 +47,16 @@ export interface Aggregates {
   readonly aggregates: readonly BoundAggregate[]
 }
 
-/** A step that moves each row of a stream to the task of its `partitionBy` values. Its results have no key. */
+/** A window function such as RANK or LAG, or an aggregate, over the sorted rows of a partition. */
+export type WindowCall = { readonly frame: Frame } & (
+  | { readonly name: WindowFunction; readonly operands: readonly BoundExpression[] }
+  | { readonly aggregate: BoundAggregate }
+)
+
+export type WindowFunction =
+  'ROW_NUMBER' | 'RANK' | 'DENSE_RANK' | 'PERCENT_RANK' | 'CUME_DIST' | 'NTILE' | 'LAG' | 'FIRST_VALUE' | 'LAST_VALUE'
+
+/** A step that moves each row to the task of its `partitionBy` values. Its results have no key. */
 interface Partitioned {
   readonly input: Step
   readonly name: string
@@ -203,6 +212,15 @@ type Operation =
     }
   // `copy` keeps the table of a source that is `synced`. Its key only tells its rows apart.
   | { readonly kind: 'copy'; readonly input: Step; readonly name: string }
+  // `oneRow` is a table with one row, which has no columns. It arrives with the first record of a source that is `synced`.
+  | { readonly kind: 'oneRow'; readonly input: Step; readonly name: string }
+  // `window` appends the results of its calls to the first `width` values of a table's rows. Its key only tells them apart.
+  | (Partitioned & {
+      readonly kind: 'window'
+      readonly orderBy: readonly SortKey[]
+      readonly calls: readonly WindowCall[]
+      readonly width: number
+    })
   // `toChangelog` emits the old and then the new row of each update of a table, and appends whether it is the old one.
   | { readonly kind: 'toChangelog'; readonly input: Step }
   // The key of a `union` of tables has the index of a row's input, and its key there.
@@ -298,7 +316,7 @@ export function isTableStep(step: Step): boolean {
   if (step.kind === 'join') return isTableStep(step.left)
   if (step.kind === 'union') return step.isTable === true
   if (step.kind === 'regularJoin') return step.type !== 'INNER' || inputsOf(step).some(isTableStep)
-  return ['toTable', 'aggregate', 'rank', 'materialize', 'retract', 'copy'].includes(step.kind)
+  return ['toTable', 'aggregate', 'rank', 'materialize', 'retract', 'copy', 'oneRow', 'window'].includes(step.kind)
 }
 
 export function listStreamTableJoins(last: Step): StepOf<'join'>[] {
@@ -356,6 +374,7 @@ export function isMergedExactly({ name, operands }: BoundAggregate): boolean {
 export function findGrowingStore(step: Step): string | undefined {
   switch (step.kind) {
     case 'regularJoin':
+    case 'window':
       return `${step.name}-rows`
     case 'aggregate':
       return step.window ? undefined : `${step.name}-state`

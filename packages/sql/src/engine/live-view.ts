@@ -21,10 +21,11 @@ const TOPIC_SETTINGS = { 'cleanup.policy': 'delete' }
 function parseViewRequest({ name: sqlName, request: json }: ViewStatement): ViewRequest {
   try {
     const request = JSON.parse(json) as ViewRequest
-    const { name, sync, query, placeholder, key = [], database, tables } = request
+    const { name, sync, query, placeholder, key = [], database, tables, views = [] } = request
     const texts = [
       ...[name, sync, query, placeholder, database.timeZone, ...key, ...database.searchPath, ...database.enums],
       ...tables.flatMap((table) => [table.schema, table.name, table.topic, ...table.key]),
+      ...views.flatMap((view) => [view.schema, view.name, view.definition]),
       ...tables.flatMap(({ columns }) => columns.flatMap((column) => [column.name, column.type])),
     ]
     if (texts.some((text) => typeof text !== 'string')) throw new TypeError('a name or a text is not a string')

@@ -69,6 +69,10 @@ function describeStep(step: Step): string {
       return `TABLE without a key (store ${step.name})`
     case 'copy':
       return `TABLE of a sync (store ${step.name})`
+    case 'oneRow':
+      return 'ONE ROW'
+    case 'window':
+      return `WINDOW with ${count(step.calls, 'function')} over each partition`
     case 'toChangelog':
       return 'OLD AND NEW ROWS'
     case 'union':

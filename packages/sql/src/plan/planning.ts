@@ -8,6 +8,8 @@ export type QueryMode = 'persistent' | 'push' | 'pull'
 
 /** A named subquery is planned once for each use, so a short statement could otherwise produce a huge plan. */
 const MAX_INPUTS = 64
+/** A live view writes each subquery of an expression with several others. */
+const MAX_LOWERED_INPUTS = 400
 const MAX_EXPRESSION_NODES = 500_000
 
 /** The state that is shared while one query and its subqueries are planned. */
@@ -40,8 +42,9 @@ export class Planning {
   }
 
   countInput(): void {
-    if (++this.#inputCount <= MAX_INPUTS) return
-    throw new SqlError('limit-exceeded', `A query may read at most ${MAX_INPUTS} streams, tables and subqueries.`)
+    const limit = this.context.isLowered ? MAX_LOWERED_INPUTS : MAX_INPUTS
+    if (++this.#inputCount <= limit) return
+    throw new SqlError('limit-exceeded', `A query may read at most ${limit} streams, tables and subqueries.`)
   }
 
   /** Counts expressions against the limit. Named subqueries and `struct->*` repeat the same ones many times. */

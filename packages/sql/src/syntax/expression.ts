@@ -63,6 +63,8 @@ export type Expression = {
       readonly filter?: Expression
       readonly isDistinct?: boolean
       readonly over?: Over
+      /** The order of an aggregate's values. Only the query of a live view has it, until it is translated. */
+      readonly orderBy?: readonly Ordering[]
     }
   | { readonly kind: 'lambda'; readonly parameters: readonly string[]; readonly body: Expression }
 )
@@ -73,11 +75,13 @@ export interface Ordering {
   readonly isNullFirst: boolean
 }
 
-/** The rows that an OVER clause covers. They end with the current row, or for RANGE with the last one of its time. */
+/** The rows that an OVER clause covers. Without `following`, they end with the current row, or for RANGE with its last peer. */
 export interface Frame {
   readonly unit: 'ROWS' | 'RANGE'
   /** A number of rows, or milliseconds. Undefined means UNBOUNDED. */
   readonly preceding?: number | undefined
+  /** Only the query of a live view has it. */
+  readonly following?: number | 'UNBOUNDED' | undefined
 }
 
 export interface Over {

@@ -94,7 +94,8 @@ export function formatOver({ partitionBy, orderBy, frame }: Over): string {
       `${formatExpression(expression)}${isDescending ? ' DESC' : ''} NULLS ${isNullFirst ? 'FIRST' : 'LAST'}`,
   )
   const partition = partitionBy.length === 0 ? '' : `PARTITION BY ${partitionBy.map(formatExpression).join(', ')} `
-  return `${partition}ORDER BY ${order.join(', ')} ${frame.unit} ${frame.preceding ?? 'UNBOUNDED'} PRECEDING`
+  const end = frame.following === undefined ? '' : ` AND ${frame.following} FOLLOWING`
+  return `${partition}ORDER BY ${order.join(', ')} ${frame.unit} ${frame.preceding ?? 'UNBOUNDED'} PRECEDING${end}`
 }
 
 const OPERATOR_KINDS = new Set([

@@ -25,6 +25,15 @@ export function timeOf(micros: bigint, kind: TimeKind): string {
   return `${iso.slice(0, 23)}${String(rest).padStart(3, '0')}${kind === 'timestamptz' ? 'Z' : ''}`
 }
 
+/** A time of day is stored as `08:00:00.250000`. Its hour can be 24. */
+export function microsOfClock(clock: string): number {
+  return Number(microsOf(`1970-01-01T${clock}`))
+}
+
+export function clockOf(micros: number): string {
+  return micros === 86_400_000_000 ? '24:00:00.000000' : timeOf(BigInt(micros), 'timestamp').slice(11)
+}
+
 /** Parses ISO 8601. The result is a local time, with the offset from UTC if the string has one. */
 export function parseIsoTime(text: string): { readonly local: string; readonly offsetMicros: bigint | undefined } {
   if (text === 'infinity' || text === '-infinity') return { local: text, offsetMicros: undefined }

@@ -1,5 +1,5 @@
 /** PostgreSQL's types, as a live view computes with them. Each is stored in one of the engine's types. */
-import { BIGINT, BOOLEAN, DOUBLE, decimalType, type SqlType, STRING } from './sql-type.ts'
+import { arrayType, BIGINT, BOOLEAN, DOUBLE, decimalType, type SqlType, STRING } from './sql-type.ts'
 
 export type TimeKind = 'date' | 'timestamp' | 'timestamptz'
 
@@ -10,9 +10,10 @@ export type PostgresType =
   | { readonly kind: 'numeric'; readonly scale: number; readonly minScale?: number | undefined }
   | { readonly kind: 'text'; readonly collation?: 'C' | 'other' | undefined }
   // A time is a string of a fixed width, which holds microseconds and sorts as the times do.
-  | { readonly kind: TimeKind | 'double' | 'real' | 'boolean' | 'uuid' | 'enum' }
+  | { readonly kind: TimeKind | 'time' | 'double' | 'real' | 'boolean' | 'uuid' | 'enum' }
   // The values of an opaque type are strings that a view only passes on.
   | { readonly kind: 'opaque'; readonly name: string }
+  | { readonly kind: 'array'; readonly element: PostgresType }
   // `unknown` is the type of NULL and of a string literal, and `duration` that of a difference of times in microseconds.
   | { readonly kind: 'unknown' | 'duration' }
 
@@ -29,12 +30,14 @@ const PLAIN_TYPES = new Map<string, PostgresType>([
   ['bigint', { kind: 'integer', isWide: true }],
   ['numeric', { kind: 'numeric', scale: FREE_SCALE }],
   ['double precision', { kind: 'double' }],
+  ['character varying', { kind: 'text' }],
+  ['time without time zone', { kind: 'time' }],
   ['timestamp without time zone', { kind: 'timestamp' }],
   ['timestamp with time zone', { kind: 'timestamptz' }],
   ...(['real', 'boolean', 'text', 'uuid', 'enum', 'date'] as const).map((kind) => [kind, { kind }] as const),
 ])
 
-export const OPAQUE_TYPES = ['json', 'jsonb', 'character', 'citext', 'inet', 'cidr', 'macaddr', 'interval']
+export const OPAQUE_TYPES = ['json', 'jsonb', 'citext', 'inet', 'cidr', 'macaddr', 'interval']
 
 export function numericOf(scale: number): NumericType {
   return { kind: 'numeric', scale, minScale: scale }
@@ -42,10 +45,17 @@ export function numericOf(scale: number): NumericType {
 
 /** Reads a name as `format_type` writes it. Returns undefined for a type that a view cannot read. */
 export function parsePostgresType(name: string): PostgresType | undefined {
+  if (name.endsWith('[]')) {
+    const element = parsePostgresType(name.slice(0, -2))
+    return element && element.kind !== 'array' ? { kind: 'array', element } : undefined
+  }
   const scale = /^numeric\(\d+,(\d+)\)$/.exec(name)?.[1]
   if (scale !== undefined) return Number(scale) > SCALE_MAX ? undefined : numericOf(Number(scale))
   const bare = name.replace(/\(\d+\)/, '').replace(/^\w+\.(?=citext$)/, '')
-  return PLAIN_TYPES.get(bare) ?? (OPAQUE_TYPES.includes(bare) ? { kind: 'opaque', name } : undefined)
+  return (
+    PLAIN_TYPES.get(bare) ??
+    ([...OPAQUE_TYPES, 'character', 'bpchar'].includes(bare) ? { kind: 'opaque', name } : undefined)
+  )
 }
 
 export function formatPostgresType(type: PostgresType): string {
@@ -54,6 +64,8 @@ export function formatPostgresType(type: PostgresType): string {
       return type.isWide ? 'bigint' : 'integer'
     case 'opaque':
       return type.name
+    case 'array':
+      return `${formatPostgresType(type.element)}[]`
     case 'double':
       return 'double precision'
     case 'duration':
@@ -75,6 +87,8 @@ export function storedTypeOf(type: PostgresType): SqlType {
       return DOUBLE
     case 'boolean':
       return BOOLEAN
+    case 'array':
+      return arrayType(storedTypeOf(type.element))
     default:
       return STRING
   }
@@ -82,4 +96,13 @@ export function storedTypeOf(type: PostgresType): SqlType {
 
 export function isTimeKind(kind: PostgresType['kind']): kind is TimeKind {
   return kind === 'date' || kind === 'timestamp' || kind === 'timestamptz'
+}
+
+export function isJsonType(type: PostgresType): boolean {
+  return type.kind === 'opaque' && type.name.startsWith('json')
+}
+
+/** Returns whether the spaces at the end of a value have no meaning. A `bpchar` is a `character` of any length. */
+export function isPaddedType(type: PostgresType): boolean {
+  return type.kind === 'opaque' && /^(character|bpchar)/.test(type.name)
 }

@@ -1,7 +1,14 @@
 import { messageOf } from '@ottla/platform'
 import { readTableOffsets, stopConnector } from '../../sync-reads.ts'
 import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Services, type Step } from '../adapter.ts'
-import { listChangedSettings, type Settings, type TableName, viewSinkOf, viewTopicOf } from '../databases.ts'
+import {
+  listChangedSettings,
+  type Settings,
+  type SourceRelation,
+  type TableName,
+  viewSinkOf,
+  viewTopicOf,
+} from '../databases.ts'
 import type { Declaration } from '../declaration.ts'
 import { syncOf } from '../file/declare-sync.ts'
 import { topicNamed } from '../graph.ts'
@@ -181,10 +188,13 @@ async function planView(services: Services, declaration: Declaration, name: stri
   const { database, tables: all } = await databases.describeSource(declaration.syncs.get(sync)!.from)
   const { source } = await databases.planSync(requestOf(declaration, sync, pair))
   const offsets = pair.source && (await readTableOffsets(connect, sync))
-  const text = query.toLowerCase()
-  const tables = all.map((table) => ({
+  const named = findNamed(query, all)
+  const views = named.flatMap(({ schema, name, definition }) =>
+    definition === undefined ? [] : { schema, name, definition },
+  )
+  const tables = all.map(({ definition: _, ...table }) => ({
     // The other tables are only names to suggest.
-    ...(text.includes(table.name.toLowerCase().replaceAll('"', '""')) ? table : { ...table, columns: [] }),
+    ...(named.some((one) => labelOf(one) === labelOf(table)) ? table : { ...table, columns: [] }),
     topic: offsets?.get(labelOf(table))?.topic ?? `sync.${sync}.${labelOf(table)}`.replace(/[^\w.-]/g, '_'),
   }))
   const { config, target } =
@@ -195,7 +205,7 @@ async function planView(services: Services, declaration: Declaration, name: stri
   const wanted = config && { ...config, ...Object.fromEntries(login) }
   const connector = viewSinkOf(sync, name)
   const placeholder = source['unavailable.value.placeholder'] ?? '__debezium_unavailable_value'
-  const request = { name, sync, query, key, target, placeholder, database, tables }
+  const request = { name, sync, query, key, target, placeholder, database, tables, views }
   const response = await unlessUnknown<{ preview: Preview }>(
     services.sql!.execute(toStatement('PREVIEW', request)),
     /^Line 1, column \d+: .*(found VIEW|found PREVIEW|defaults)/is,
@@ -222,6 +232,21 @@ async function planView(services: Services, declaration: Declaration, name: stri
     copyProblem: lost && `its copy lacks rows: ${lost.message}`,
     target: inspected && { ...inspected, hasTable: inspected.hasTable && isMoved },
   }
+}
+
+/** Returns the tables and views whose names occur in a query, or in the definition of such a view. */
+function findNamed(query: string, all: readonly SourceRelation[]): SourceRelation[] {
+  const named = new Set<SourceRelation>()
+  const texts = [query]
+  for (const text of texts.values()) {
+    const lower = text.toLowerCase()
+    for (const one of all) {
+      if (named.has(one) || !lower.includes(one.name.toLowerCase().replaceAll('"', '""'))) continue
+      named.add(one)
+      if (one.definition !== undefined) texts.push(one.definition)
+    }
+  }
+  return [...named]
 }
 
 async function readEnds({ client: { admin } }: Services, topics: readonly string[]): Promise<Map<string, number>> {

@@ -62,20 +62,37 @@ function findLeadingDigit({ unscaled, scale }: SqlDecimal): readonly [weight: nu
   return [weight, Number(digits.padEnd(4, '0').slice(0, exponent - 4 * weight + 1))]
 }
 
-/** A quotient has at least 16 significant digits, and the larger scale of its operands. That lies within the bounds. */
+function findQuotientScale(a: SqlDecimal, b: SqlDecimal): number {
+  const [[weightA, digitA], [weightB, digitB]] = [findLeadingDigit(a), findLeadingDigit(b)]
+  return QUOTIENT_DIGITS_MIN - 4 * (weightA - weightB - (digitA <= digitB ? 1 : 0))
+}
+
+/**
+ * A quotient has at least 16 significant digits, and the larger scale of its operands. That lies within the bounds. With a
+ * negative `maxScale`, the operands are taken to have no other zeros at their ends.
+ */
 function divide(a: SqlDecimal, b: SqlDecimal, minScale: number, maxScale: number): SqlDecimal | null {
   if (b.unscaled === 0n) return null
-  const [[weightA, digitA], [weightB, digitB]] = [findLeadingDigit(a), findLeadingDigit(b)]
-  const scale = QUOTIENT_DIGITS_MIN - 4 * (weightA - weightB - (digitA <= digitB ? 1 : 0))
-  const quotient = divideAndRound(a, b, Math.max(scale, maxScale))
-  const least = Math.max(scale, minScale, trimZeros(a).scale, trimZeros(b).scale)
+  const least = Math.max(findQuotientScale(a, b), minScale, trimZeros(a).scale, trimZeros(b).scale)
+  const quotient = divideAndRound(a, b, Math.max(least, maxScale))
   if (least >= quotient.scale || compareDecimals(quotient, divideAndRound(a, b, least)) === 0) return quotient
   throw new EvaluationError(`The digits of ${a} / ${b} depend on the scales of its operands. Cast them to one scale.`)
 }
 
-function trimZeros({ unscaled, scale }: SqlDecimal): SqlDecimal {
+export function trimZeros({ unscaled, scale }: SqlDecimal): SqlDecimal {
   const zeros = unscaled === 0n ? scale : Math.min(scale, /0*$/.exec(String(unscaled))![0].length)
   return new SqlDecimal(unscaled / powerOfTen(zeros), scale - zeros)
+}
+
+/** The root has the digits of the variance, which is `a / b`. */
+function findDeviation(a: SqlDecimal, b: SqlDecimal, minScale: number): SqlDecimal | null {
+  if (b.unscaled === 0n) return null
+  const { unscaled, scale } = divideAndRound(a, b, Math.max(findQuotientScale(a, b), minScale, trimZeros(a).scale))
+  // The integer part of twice the root decides the rounding.
+  const square = 4n * unscaled * powerOfTen(scale)
+  let root = 1n << BigInt(2 * square.toString(16).length)
+  while (root * root > square) root = (root + square / root) / 2n
+  return new SqlDecimal((root + 1n) / 2n, scale)
 }
 
 function roundToEven(x: number): number {
@@ -110,6 +127,11 @@ export const POSTGRES_NUMBER_FUNCTIONS = [
   ),
   scalar('DIVIDE', 'Divides numerics.', typedByFirst('a DECIMAL, b DECIMAL, minScale INT, maxScale INT', divide)),
   scalar(
+    'DEVIATION',
+    'Returns the root of a quotient.',
+    typedByFirst('a DECIMAL, b DECIMAL, minScale INT', findDeviation),
+  ),
+  scalar(
     'ROUND',
     'Rounds to a number of decimal places.',
     typedByFirst('x DECIMAL, places INT, rounding STRING', (x: SqlDecimal, places: number, rounding: Rounding) =>
@@ -136,6 +158,14 @@ export const POSTGRES_NUMBER_FUNCTIONS = [
     'Casts to a numeric.',
     typedByFirst('x DOUBLE, digits INT', toDigits),
     typedByFirst('text STRING', parseNumeric),
+  ),
+  scalar(
+    'TO_REAL',
+    'Casts to a real.',
+    strict('x DOUBLE', 'DOUBLE', (x: number) => {
+      if (Number.isFinite(Math.fround(x))) return Math.fround(x) + 0
+      throw new EvaluationError(`${x} is out of range for a real.`)
+    }),
   ),
   scalar('TRIM_SCALE', 'Removes the zeros at the end of a result.', {
     ...strict('x DECIMAL', 'DECIMAL', trimZeros),

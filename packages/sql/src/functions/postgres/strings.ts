@@ -1,11 +1,10 @@
+import { createHash } from 'node:crypto'
 import { EvaluationError } from '../../types/evaluation-error.ts'
 import type { Int64 } from '../../types/integer-math.ts'
 import { lenient, scalar, strict } from '../definition.ts'
 import { checkLength } from '../work-limit.ts'
 
 type Cases = 'ascii' | 'simple' | 'full'
-
-const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]/g
 
 function toLower(text: string, cases: Cases): string {
   if (cases === 'full') return text.toLowerCase()
@@ -54,20 +53,12 @@ function join(separator: string | null, ...parts: (string | null)[]): string | n
   return joined
 }
 
-/** Returns a property as the source has written it, so that its numbers and objects keep PostgreSQL's spelling. */
-function findProperty(json: string, wanted: string): string | null {
-  if (!json.trimStart().startsWith('{')) return null
-  let [depth, previous, start] = [0, '', -1]
-  let found: string | null = null
-  for (const { 0: token, index } of json.matchAll(JSON_TOKEN)) {
-    if (depth === 1 && token === ':') start = JSON.parse(previous) === wanted ? index + 1 : -1
-    // Of two equal names, the last counts.
-    else if (depth === 1 && start >= 0 && (token === ',' || token === '}')) found = json.slice(start, index).trim()
-    if (token === '{' || token === '[') depth++
-    else if (token === '}' || token === ']') depth--
-    previous = token
-  }
-  return found
+function pad(text: string, length: Int64, filler: string, isLeft: boolean): string {
+  const [kept, fill] = [[...text].slice(0, Math.max(0, Number(length))), [...filler]]
+  const count = fill.length === 0 ? 0 : Math.max(0, Number(length) - kept.length)
+  checkLength(count)
+  const padding = Array.from({ length: count }, (_, index) => fill[index % fill.length])
+  return (isLeft ? [...padding, ...kept] : [...kept, ...padding]).join('')
 }
 
 export const POSTGRES_STRING_FUNCTIONS = [
@@ -127,12 +118,14 @@ export const POSTGRES_STRING_FUNCTIONS = [
     'Reverses TO_SORTABLE.',
     strict('text STRING', 'STRING', (text: string) => Buffer.from(text, 'latin1').toString()),
   ),
-  scalar('JSON_PROPERTY', 'Returns a property as JSON.', strict('json STRING, name STRING', 'STRING', findProperty)),
   scalar(
-    'JSON_TEXT',
-    'Returns a JSON string without its quotes, null for null, and any other value as it is.',
-    strict('json STRING', 'STRING', (json: string) =>
-      json === 'null' || json.startsWith('"') ? JSON.parse(json) : json,
-    ),
+    'PAD',
+    'Fills or cuts to a length.',
+    strict('text STRING, length BIGINT, filler STRING, isLeft BOOLEAN', 'STRING', pad),
+  ),
+  scalar(
+    'MD5',
+    'Returns the hash in hexadecimal digits.',
+    strict('text STRING', 'STRING', (text: string) => createHash('md5').update(text).digest('hex')),
   ),
 ]

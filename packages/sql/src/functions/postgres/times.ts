@@ -2,7 +2,7 @@ import { DAY_MS } from '@ottla/java-compat/dates'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { SqlDecimal } from '../../types/decimal.ts'
 import type { Int64 } from '../../types/integer-math.ts'
-import { isInfinite, microsOf, timeOf } from '../../types/postgres-time.ts'
+import { isInfinite, microsOf, microsOfClock, timeOf } from '../../types/postgres-time.ts'
 import type { TimeKind } from '../../types/postgres-type.ts'
 import { toBigintValue } from '../../types/value.ts'
 import { scalar, strict } from '../definition.ts'
@@ -50,16 +50,59 @@ export const TIME_FIELDS = new Map<string, (time: string) => number>([
   ['minute', digitsAt(14, 16)],
 ])
 
-/** The patterns of to_char, with their positions in a timestamp. */
-export const TIME_PATTERNS = new Map<string, readonly [number, number]>([
-  ['YYYY', [0, 4]],
-  ['MM', [5, 7]],
-  ['DD', [8, 10]],
-  ['HH24', [11, 13]],
-  ['MI', [14, 16]],
-  ['SS', [17, 19]],
+const MONTHS = 'January February March April May June July August September October November December'.split(' ')
+const WEEKDAYS = 'Monday Tuesday Wednesday Thursday Friday Saturday Sunday'.split(' ')
+const field = (name: string, width: number) => (time: string) =>
+  String(TIME_FIELDS.get(name)!(time)).padStart(width, '0')
+const hourOf12 = (time: string) => String(Number(time.slice(11, 13)) % 12 || 12).padStart(2, '0')
+const meridiemOf = (time: string) => (time.slice(11, 13) < '12' ? 'AM' : 'PM')
+
+/** The patterns of to_char, over a timestamp. One that begins another comes after it. */
+export const TIME_PATTERNS = new Map<string, (time: string) => string>([
+  ['YYYY', field('year', 4)],
+  ['YY', (time) => time.slice(2, 4)],
+  ['IYYY', field('isoyear', 4)],
+  ['IW', field('week', 2)],
+  ['Q', field('quarter', 1)],
+  ['MM', field('month', 2)],
+  ['Month', (time) => MONTHS[monthOf(time) - 1]!.padEnd(9)],
+  ['Mon', (time) => MONTHS[monthOf(time) - 1]!.slice(0, 3)],
+  ['DD', field('day', 2)],
+  ['Day', (time) => WEEKDAYS[weekdayOf(time)]!.padEnd(9)],
+  ['Dy', (time) => WEEKDAYS[weekdayOf(time)]!.slice(0, 3)],
+  ['HH24', field('hour', 2)],
+  ['HH12', hourOf12],
+  ['HH', hourOf12],
+  ['MI', field('minute', 2)],
+  ['SS', (time) => time.slice(17, 19)],
+  ['AM', meridiemOf],
+  ['PM', meridiemOf],
 ])
-export const TIME_PATTERN = new RegExp([...TIME_PATTERNS.keys()].join('|'), 'gi')
+
+const SPELLINGS = new Map(
+  [...TIME_PATTERNS].flatMap(([name, format]) => [
+    [name.toUpperCase(), (time: string) => format(time).toUpperCase()] as const,
+    [name.toLowerCase(), (time: string) => format(time).toLowerCase()] as const,
+    [name, format] as const,
+  ]),
+)
+/** Matches a quoted string, or a pattern with the prefix that removes its padding. */
+export const TIME_PATTERN = new RegExp(`"([^"\\\\]*)"|(FM|fm)?(${[...SPELLINGS.keys()].join('|')})`, 'g')
+
+function formatTime(time: string, pattern: string): string | null {
+  if (isInfinite(time)) return null
+  return pattern.replace(TIME_PATTERN, (_, quoted?: string, prefix?: string, name?: string) => {
+    const text = quoted ?? SPELLINGS.get(name!)!(time)
+    return prefix === undefined ? text : text.replace(/^0+(?=.)| +$/g, '')
+  })
+}
+
+/** Writes a difference of times as the sync writes an interval. */
+function formatInterval(count: Int64): string {
+  const micros = BigInt(count)
+  const seconds = Number(micros % 60_000_000n) / 1e6
+  return `P0Y0M${micros / DAY_MICROS}DT${(micros / 3_600_000_000n) % 24n}H${(micros / 60_000_000n) % 60n}M${seconds}S`
+}
 
 /** Converts between the three kinds of time. The zone matters only if exactly one of them is an instant. */
 export function convertTime(time: string, kind: TimeKind, zone: TimeZone): string {
@@ -131,10 +174,13 @@ export const POSTGRES_TIME_FUNCTIONS = [
   scalar(
     'FORMAT_TIME',
     'Formats a timestamp as to_char does.',
-    strict('time STRING, pattern STRING', 'STRING', (time: string, pattern: string) =>
-      isInfinite(time)
-        ? null
-        : pattern.replace(TIME_PATTERN, (part) => time.slice(...TIME_PATTERNS.get(part.toUpperCase())!)),
-    ),
+    strict('time STRING, pattern STRING', 'STRING', formatTime),
+  ),
+  scalar('TO_INTERVAL', 'Converts microseconds to an interval.', strict('micros BIGINT', 'STRING', formatInterval)),
+  scalar('CLOCK_MICROS', 'Returns the microseconds since midnight.', strict('time STRING', 'BIGINT', microsOfClock)),
+  scalar(
+    'TO_CLOCK',
+    'Casts a timestamp to a time of day.',
+    strict('time STRING', 'STRING', (time: string) => (isInfinite(time) ? null : time.slice(11))),
   ),
 ]

@@ -12,7 +12,7 @@ import { checkKeyType } from '../repartition.ts'
 import { appendVolatile } from '../retractions.ts'
 
 /** An update can change the rank of every row that is kept, and each of them is written again. */
-const MAX_RANK = 1000
+export const MAX_RANK = 1000
 
 const ROW_NUMBER: Expression = { kind: 'call', name: 'ROW_NUMBER', arguments: [] }
 

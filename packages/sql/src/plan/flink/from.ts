@@ -5,6 +5,7 @@ import { callOf, type Expression, integerOf, type Ordering } from '../../syntax/
 import type { FlinkQuery, FlinkRelation, FlinkSelect, Unnest } from '../../syntax/flink/tree.ts'
 import { formatName } from '../../syntax/format-expression.ts'
 import type { Field } from '../../types/sql-type.ts'
+import { MAX_RANK } from '../clauses/ranking.ts'
 import { Columns, findColumns } from '../columns.ts'
 import type { Planning } from '../planning.ts'
 import { referenceTo } from '../relation.ts'
@@ -43,6 +44,8 @@ export function planFrom(
     const rankLimits: RankLimits = (name) => {
       const limits = (columnNames ? [] : conditions).flatMap((node) => findLimit(node, alias, name) ?? [])
       const [tightest] = limits.sort((a, b) => a.count - b.count)
+      // A live view can also number all rows.
+      if (planning.context.isLowered && tightest !== undefined && tightest.count > MAX_RANK) return undefined
       if (tightest?.isImplied && select.joins.length === 0) applied.add(tightest.node)
       return tightest?.count
     }
@@ -95,8 +98,12 @@ function checkNames(
 /** Reads a condition such as `rownum <= 3`. It is implied if it holds for every row of that top-N. */
 function findLimit(node: Expression, alias: string, name: string) {
   if (node.kind !== 'comparison') return undefined
-  const isReversed = node.left.kind === 'number'
-  const [column, limit] = isReversed ? [node.right, node.left] : [node.left, node.right]
+  // A live view casts each integer to a BIGINT.
+  const [left, right] = [node.left, node.right].map((one) =>
+    one.kind === 'cast' && one.type.kind === 'BIGINT' && one.operand.kind === 'number' ? one.operand : one,
+  ) as [Expression, Expression]
+  const isReversed = left.kind === 'number'
+  const [column, limit] = isReversed ? [right, left] : [left, right]
   const operator = isReversed ? node.operator.replace(/[<>]/, (sign) => (sign === '<' ? '>' : '<')) : node.operator
   const isColumn = column.kind === 'column' && column.name === name && (column.source ?? alias) === alias
   if (!isColumn || limit.kind !== 'number' || limit.form !== 'integer' || !/^(<=?|=)$/.test(operator)) return undefined

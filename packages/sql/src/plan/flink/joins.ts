@@ -124,6 +124,8 @@ class JoinPlanner {
    */
   #fitsKeys(conjuncts: readonly Conjunct[]): boolean {
     const [left, right, planning] = [this.#left, this.#right, this.#planning]
+    // A live view gives its result a key in any case, so one kind of join serves all of its queries.
+    if (planning.context.isLowered) return false
     if (!isKeyedTable(left) || !isKeyedTable(right) || readTtlMs(planning.context) !== undefined) return false
     try {
       const draft = new JoinPlanner(this.#join, left, right, [], planning.draft())

@@ -30,6 +30,7 @@ import {
   substitute,
 } from './rows.ts'
 import { readTtlMs } from './state-ttl.ts'
+import { planTableWindows } from './table-windows.ts'
 import { assignWindows, requireWindowColumns } from './windows.ts'
 import { readZone } from './zones.ts'
 
@@ -129,7 +130,7 @@ function planSelect(
     break
   }
   if (findOverCalls().length > 0) {
-    rows = planOver(rows, findOverCalls(), planning)
+    rows = (planning.context.isLowered ? planTableWindows : planOver)(rows, findOverCalls(), planning)
     rewrite((node) => substitute(node, rows))
   }
   if (orderBy.length > 0 && select.isDistinct)

@@ -4,7 +4,7 @@ import type { DeclaredColumn, Source } from '../../catalog/source.ts'
 import { ROWTIME, SYSTEM_COLUMNS } from '../../catalog/source-row.ts'
 import { listSlots, mapSlots } from '../../expressions/bound.ts'
 import { unsupported } from '../../syntax/flink/tokens.ts'
-import type { FlinkRelation } from '../../syntax/flink/tree.ts'
+import { type FlinkRelation, ONE_ROW } from '../../syntax/flink/tree.ts'
 import { formatName } from '../../syntax/format-expression.ts'
 import { BOOLEAN } from '../../types/sql-type.ts'
 import { storeTable, topicInput } from '../inputs.ts'
@@ -42,12 +42,20 @@ function planSyncedTable(source: Source, planning: Planning): Rows {
   }
 }
 
+/** A query of Streams runs only when it has a record, so the row needs one of the view's tables. */
+function planOneRow(planning: Planning): Rows {
+  const [source] = planning.context.catalog.sources.values()
+  const step: Step = { kind: 'oneRow', input: { kind: 'source', source: source! }, name: 'OneRow' }
+  return { ...AS_KEYLESS_TABLE, step, columns: [], width: 0, leftmost: source! }
+}
+
 /** Reads a stream or table. Only the columns whose names `isUsed` accepts are computed. */
 export function planSource(
   relation: FlinkRelation & { readonly kind: 'source' },
   isUsed: (name: string) => boolean,
   planning: Planning,
 ): Rows {
+  if (relation.name === ONE_ROW) return planOneRow(planning)
   const { catalog, scatteredTopics } = planning.context
   const source = inZoneOf(planning.context, catalog.requireSource(relation.name, relation.position), relation.position)
   if (source.window !== undefined)

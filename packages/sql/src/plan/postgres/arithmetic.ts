@@ -20,6 +20,7 @@ import {
   toNumeric,
   toTime,
   unify,
+  warn,
   zeroOf,
 } from './typed.ts'
 
@@ -50,6 +51,10 @@ export function applyOperator(
       undefined,
       `${formatPostgresType(left.type)} ${operator} ${formatPostgresType(right.type)}`,
     )
+  if (left.type.kind === 'time' && operator === '-') {
+    const clocks = [left, right].map((one) => postgres('CLOCK_MICROS', coerce(one, left.type, translation).node))
+    return { node: postgres('CALCULATE', stringOf('-'), ...clocks), type: { kind: 'duration' } }
+  }
   if (isTimeKind(left.type.kind)) {
     if (left.type.kind === 'date' && right.type.kind === 'integer' && (operator === '+' || operator === '-')) {
       const seconds = integerOf(operator === '+' ? DAY_SECONDS : -DAY_SECONDS)
@@ -63,7 +68,9 @@ export function applyOperator(
   }
   const [a, b] = unify([left, right], translation, true) as [Typed, Typed]
   const { type } = a
-  if (!isNumber(type) || type.kind === 'real' || (type.kind === 'double' && operator === '%')) throw reject()
+  if (!isNumber(type) || ((type.kind === 'real' || type.kind === 'double') && operator === '%')) throw reject()
+  if (type.kind === 'real')
+    return { node: postgres('TO_REAL', postgres('CALCULATE', stringOf(operator), a.node, b.node)), type }
   if (type.kind === 'numeric') return calculateNumerics(operator, left, right, translation)
   if (type.kind === 'integer' && type.isSum && operator === '/') translation.pinsIntegers = true
   return { node: postgres('CALCULATE', stringOf(operator), a.node, b.node), type }
@@ -83,9 +90,19 @@ export function calculateNumerics(
       ? undefined
       : combine(a.type.minScale, b.type.minScale)
   if (operator === '/') {
-    if (minScale === undefined) throw rejectDifference('freeDivision', undefined)
+    if (minScale === undefined) warn(translation, 'freeDivision', a.node.position ?? b.node.position)
     const type: NumericType = { kind: 'numeric', scale: scale + FREE_SCALE }
-    return { node: postgres('DIVIDE', zeroOf(type), a.node, b.node, integerOf(minScale), integerOf(scale)), type }
+    return {
+      node: postgres(
+        'DIVIDE',
+        zeroOf(type),
+        a.node,
+        b.node,
+        integerOf(minScale ?? 0),
+        integerOf(minScale === undefined ? -1 : scale),
+      ),
+      type,
+    }
   }
   const type: NumericType = { kind: 'numeric', scale, minScale }
   const operand = operator === '%' ? callOf('NULLIF', b.node, zeroOf(b.type)) : b.node
@@ -99,8 +116,8 @@ export function findInterval(node: Expression): string | undefined {
   return value?.kind === 'string' && type?.kind === 'string' && type.value === 'interval' ? value.value : undefined
 }
 
-/** Months and days are added on the clock of the database's zone, and seconds to the instant. */
-export function addInterval(time: Typed, text: string, sign: 1 | -1, translation: Translation): Typed {
+/** Returns an interval's months, days and seconds. */
+function parseInterval(text: string, sign: 1 | -1): number[] {
   const totals = [0, 0, 0]
   const rest = text
     .toLowerCase()
@@ -113,7 +130,21 @@ export function addInterval(time: Typed, text: string, sign: 1 | -1, translation
     throw new SqlError('invalid-literal', `The interval '${text}' is not a list of integers with units.`, {
       hint: "Write it like '1 month 2 days 3 hours'.",
     })
-  const [months = 0, days = 0, seconds = 0] = totals
+  return totals
+}
+
+/** Returns the microseconds by which PostgreSQL compares an interval, with 30 days to a month. */
+export function measureInterval(text: string): Typed {
+  const [months = 0, days = 0, seconds = 0] = parseInterval(text, 1)
+  return {
+    node: bigintOf(BigInt((months * 30 + days) * DAY_SECONDS + seconds) * 1_000_000n),
+    type: { kind: 'duration' },
+  }
+}
+
+/** Months and days are added on the clock of the database's zone, and seconds to the instant. */
+export function addInterval(time: Typed, text: string, sign: 1 | -1, translation: Translation): Typed {
+  const [months = 0, days = 0, seconds = 0] = parseInterval(text, sign)
   const { timeZone } = translation.database
   let result = time.type.kind === 'timestamptz' ? time : coerce(time, { kind: 'timestamp' }, translation)
   const kind = result.type.kind as 'timestamp'

@@ -1,22 +1,21 @@
-/** PostgreSQL's functions that a live view has. Each is written with the engine's, so that it has PostgreSQL's result. */
-import { SqlError } from '../../errors.ts'
+/** PostgreSQL's scalar functions that a live view has. Each is written with the engine's, so that it has PostgreSQL's result. */
 import { TIME_FIELDS, TIME_PATTERN, TRUNCATIONS } from '../../functions/postgres/times.ts'
-import { callOf, type Expression, integerOf, stringOf } from '../../syntax/expression.ts'
+import { callOf, integerOf, stringOf } from '../../syntax/expression.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
-import { formatPostgresType, isTimeKind, numericOf, storedTypeOf } from '../../types/postgres-type.ts'
+import { formatPostgresType, isPaddedType, isTimeKind, numericOf, storedTypeOf } from '../../types/postgres-type.ts'
 import type { Call } from '../calls.ts'
 import { choose, compare, NULL, plainCast } from '../flink/casts.ts'
-import { applyOperator, calculateNumerics } from './arithmetic.ts'
+import { applyOperator } from './arithmetic.ts'
+import { ARRAY_FUNCTIONS } from './arrays.ts'
+import { JSON_FUNCTIONS } from './json.ts'
+import { ARGUMENTS_MAX, literalAt, type Rule, rejectArgument, type Site } from './site.ts'
 import {
-  BOOL,
   bigintOf,
   cast,
   coerce,
   FLOAT8,
   fromSortable,
   INT4,
-  INT8,
-  not,
   postgres,
   requireEquality,
   round,
@@ -29,32 +28,6 @@ import {
   toTime,
   unify,
 } from './typed.ts'
-
-interface Site {
-  readonly call: Call
-  readonly translation: Translation
-  /** Calls one of the engine's aggregates with the DISTINCT and FILTER of this call. */
-  aggregate(name: string, operand: Expression, isDistinct?: boolean): Expression
-}
-
-/** The range of a function's number of arguments, and its translation. */
-type Rule = readonly [min: number, max: number, translate: (site: Site, ...values: Typed[]) => Typed]
-
-const ARGUMENTS_MAX = 100
-const VOLATILE = /^(now|random|age|gen_random_uuid|uuid_generate_v\d|\w+_timestamp|current_setting|auth\.\w+)$/
-
-function rejectArgument({ call }: Site, what: string): SqlError {
-  return rejectDifference('other', call.position, `${call.name} with ${what}`)
-}
-
-/** Returns an argument that must be a literal. pg_dump casts each string to text. */
-function literalAt(site: Site, index: number, kind: 'string' | 'number'): string {
-  const given = site.call.arguments[index]!
-  const node = given.kind === 'call' && given.name === '::' && kind === 'string' ? given.arguments[0]! : given
-  if (node.kind === 'string' && kind === 'string') return node.value
-  if (node.kind === 'number' && kind === 'number' && /^-?\d{1,2}$/.test(node.text)) return node.text
-  throw rejectArgument(site, `an argument ${index + 1} that is not a literal`)
-}
 
 /** Declares a function by the types of its arguments: `s` for a string, and `i` for an integer. */
 function overText(name: string, kinds: string, optionalCount = 0, resultType?: Typed['type']): Rule {
@@ -85,10 +58,21 @@ function trimming(side: string): Rule {
   return [1, 2, translate]
 }
 
+function padding(isLeft: boolean): Rule {
+  const translate: Rule[2] = (site, text, length, filler = { node: stringOf(' '), type: TEXT }) => {
+    const { node, type } = overText('PAD', 'sis')[2](site, text, length, filler)
+    return {
+      node: { ...(node as Call), arguments: [...(node as Call).arguments, { kind: 'boolean', value: isLeft }] },
+      type,
+    }
+  }
+  return [2, 3, translate]
+}
+
 /** Unlike a cast, concat writes a boolean as one letter, and keeps the spaces of a character(n). */
 function joining({ translation }: Site, separator: Typed, ...parts: Typed[]): Typed {
   const strings = parts.map((part) => {
-    if (part.type.kind === 'opaque' && part.type.name.startsWith('character')) return part.node
+    if (isPaddedType(part.type)) return part.node
     const { node } = cast(part, TEXT, translation)
     return part.type.kind === 'boolean' ? postgres('LEFT', node, bigintOf(1)) : node
   })
@@ -123,8 +107,28 @@ function toLocal(site: Site, value: Typed): Typed {
   return toTime(value, 'timestamp', site.translation.database.timeZone)
 }
 
+/** The seconds in each field, and how many of it make the next one. */
+const CLOCK_FIELDS = new Map([
+  ['day', [86_400, Number.MAX_SAFE_INTEGER]],
+  ['hour', [3600, 24]],
+  ['minute', [60, 60]],
+])
+
+function extractFromMicros(site: Site, field: string, { node, type }: Typed): Typed {
+  const isClock = type.kind === 'time'
+  const micros = isClock ? postgres('CLOCK_MICROS', node) : node
+  if (field === 'epoch') return { node: postgres('SECONDS', micros), type: numericOf(6) }
+  const [seconds, count] = CLOCK_FIELDS.get(field) ?? []
+  if (seconds === undefined || (isClock && field === 'day')) throw rejectArgument(site, `the field ${field}`)
+  const whole = postgres('CALCULATE', stringOf('/'), micros, bigintOf(seconds * 1e6))
+  const part = isClock && field === 'hour' ? whole : postgres('CALCULATE', stringOf('%'), whole, bigintOf(count!))
+  return toNumeric({ node: part, type: INT4 }, site.translation)
+}
+
 function extract(site: Site, _field: Typed, value: Typed): Typed {
   const field = literalAt(site, 0, 'string').toLowerCase().replace(/s$/, '')
+  if (value.type.kind === 'time' || (value.type.kind === 'duration' && field !== 'epoch'))
+    return extractFromMicros(site, field, value)
   if (field === 'epoch') {
     if (value.type.kind !== 'duration' && !isTimeKind(value.type.kind))
       throw rejectArgument(site, formatPostgresType(value.type))
@@ -164,10 +168,7 @@ function truncateTime(site: Site, _unit: Typed, value: Typed): Typed {
 
 function formatTime(site: Site, value: Typed): Typed {
   const pattern = literalAt(site, 1, 'string')
-  const hasOthers =
-    /[^ ,./:_-]/.test(pattern.replace(TIME_PATTERN, '')) ||
-    /SSSS|DDD/i.test(pattern) ||
-    /[a-z][A-Z]|[A-Z][a-z]/.test(pattern)
+  const hasOthers = /[^ ,./:_()-]/.test(pattern.replace(TIME_PATTERN, '')) || /SSSS|DDD|Y{5}|Y,YYY/i.test(pattern)
   if (pattern === '' || hasOthers) throw rejectArgument(site, `the pattern '${pattern}'`)
   return { node: postgres('FORMAT_TIME', toLocal(site, value).node, stringOf(pattern)), type: TEXT }
 }
@@ -249,92 +250,10 @@ export const FUNCTIONS: ReadonlyMap<string, Rule> = new Map<string, Rule>(
       },
     ],
     to_char: [2, 2, formatTime],
+    lpad: padding(true),
+    rpad: padding(false),
+    md5: overText('MD5', 's', 0, TEXT),
+    ...ARRAY_FUNCTIONS,
+    ...JSON_FUNCTIONS,
   }),
 )
-
-/** The engine's SUM of no values is 0. */
-function sum(site: Site, value: Typed): Typed {
-  const { kind } = value.type
-  if (kind === 'double' || kind === 'real') throw rejectDifference('floatSum', site.call.position)
-  const { node, type } =
-    value.type.kind === 'integer' && !value.type.isWide
-      ? { node: value.node, type: { kind: 'integer', isWide: true, isSum: true } as const }
-      : toNumeric(value, site.translation)
-  return {
-    node: choose(compare(site.aggregate('COUNT', node, false), '>', integerOf(0)), site.aggregate('SUM', node)),
-    type,
-  }
-}
-
-function extreme(name: string): Rule {
-  const translate: Rule[2] = (site, given) => {
-    const [value] = unify([given], site.translation) as [Typed]
-    return fromSortable(site.aggregate(name, toSortable(value, site.translation), false), value.type)
-  }
-  return [1, 1, translate]
-}
-
-function quantifier(isEvery: boolean): Rule {
-  const translate: Rule[2] = (site, given) => {
-    const { node } = coerce(given, BOOL, site.translation)
-    const count = (operand: Expression) => site.aggregate('COUNT', operand, false)
-    const decisive = count(choose(isEvery ? not(node) : node, integerOf(1)))
-    return {
-      node: choose(compare(count(node), '>', integerOf(0)), compare(decisive, isEvery ? '=' : '>', integerOf(0))),
-      type: BOOL,
-    }
-  }
-  return [1, 1, translate]
-}
-
-export const AGGREGATES = new Map<string, Rule>(
-  Object.entries<Rule>({
-    count: [
-      0,
-      1,
-      (site, given) => {
-        const [value] = given === undefined ? [] : unify([given], site.translation)
-        const operand = value === undefined ? integerOf(1) : site.call.isDistinct ? requireEquality(value) : value.node
-        return { node: site.aggregate('COUNT', operand), type: INT8 }
-      },
-    ],
-    sum: [1, 1, sum],
-    avg: [
-      1,
-      1,
-      (site, value) =>
-        calculateNumerics(
-          '/',
-          sum(site, value),
-          { node: site.aggregate('COUNT', value.node), type: INT8 },
-          site.translation,
-        ),
-    ],
-    min: extreme('MIN'),
-    max: extreme('MAX'),
-    bool_and: quantifier(true),
-    every: quantifier(true),
-    bool_or: quantifier(false),
-  }),
-)
-
-export function translateCall(call: Call, translate: (node: Expression) => Typed, translation: Translation): Typed {
-  const { name, position, arguments: operands } = call
-  const rule = FUNCTIONS.get(name) ?? AGGREGATES.get(name)
-  if (rule === undefined)
-    throw rejectDifference(VOLATILE.test(name) ? 'volatile' : 'other', position, `The function ${name}`)
-  if (!AGGREGATES.has(name) && (call.isDistinct || call.filter))
-    throw new SqlError('invalid-aggregate', `DISTINCT and FILTER apply only to aggregates, and ${name} is not one.`)
-  const filter = call.filter && coerce(translate(call.filter), BOOL, translation).node
-  const site: Site = {
-    call,
-    translation,
-    // A filter makes the argument null, which each of these aggregates skips.
-    aggregate: (aggregate, operand, isDistinct = call.isDistinct === true) => ({
-      ...callOf(aggregate, filter ? choose(filter, operand) : operand),
-      isDistinct,
-    }),
-  }
-  if (operands.length < rule[0] || operands.length > rule[1]) throw rejectArgument(site, `${operands.length} arguments`)
-  return rule[2](site, ...operands.map(translate))
-}

@@ -3,15 +3,25 @@ import { SqlError } from '../../errors.ts'
 import { callOf, type Expression, type ExpressionOf, findParts, stringOf } from '../../syntax/expression.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import { isSubquery, type Subquery } from '../../syntax/postgres/parse-expression.ts'
-import { formatPostgresType, isTimeKind, parsePostgresType } from '../../types/postgres-type.ts'
+import {
+  formatPostgresType,
+  isJsonType,
+  isPaddedType,
+  isTimeKind,
+  parsePostgresType,
+} from '../../types/postgres-type.ts'
 import type { Call } from '../calls.ts'
-import { addInterval, applyOperator, findInterval } from './arithmetic.ts'
-import { changeCase, translateCall } from './calls.ts'
+import { addInterval, applyOperator, findInterval, measureInterval } from './arithmetic.ts'
+import { buildArray, pickElement, searchArray } from './arrays.ts'
+import { changeCase } from './calls.ts'
+import type { FromScope } from './scope.ts'
+import { translateCall } from './translate-call.ts'
 import {
   BOOL,
   bigintOf,
   cast,
   coerce,
+  emptyArrayOf,
   INT4,
   INT8,
   not,
@@ -25,33 +35,35 @@ import {
   toSortable,
   toTime,
   unify,
+  warn,
 } from './typed.ts'
 
+/** The parts of a SELECT that its expressions need. */
+export interface ExpressionContext {
+  readonly scope: FromScope
+  readonly translation: Translation
+  /** True if it has GROUP BY, so that each aggregate has a row. */
+  readonly hasGroups: boolean
+  countNodes(node: Expression): void
+  translateSubquery(node: Subquery): Typed
+}
+
 export class ExpressionTranslator {
-  readonly #resolve: (column: ExpressionOf<'column'>) => Typed
+  readonly #context: ExpressionContext
   readonly #translation: Translation
-  readonly #countNodes: (node: Expression) => void
-  readonly #translateSubquery: (node: Subquery) => Typed
   /** How many CASE expressions enclose the current one. Each may guard a division. */
   #caseDepth = 0
 
-  constructor(
-    resolve: (column: ExpressionOf<'column'>) => Typed,
-    translation: Translation,
-    countNodes: (node: Expression) => void,
-    translateSubquery: (node: Subquery) => Typed,
-  ) {
-    this.#translateSubquery = translateSubquery
-    this.#resolve = resolve
-    this.#translation = translation
-    this.#countNodes = countNodes
+  constructor(context: ExpressionContext) {
+    this.#context = context
+    this.#translation = context.translation
   }
 
   readonly translate = (node: Expression): Typed => {
     try {
       const typed = this.#translate(node)
       // Some translations repeat their operands.
-      this.#countNodes(typed.node)
+      this.#context.countNodes(typed.node)
       return typed
     } catch (error) {
       throw error instanceof SqlError ? error.at(node.position) : error
@@ -75,7 +87,7 @@ export class ExpressionTranslator {
         return { node: bigintOf(value), type: BigInt.asIntN(32, value) === value ? INT4 : INT8 }
       }
       case 'column':
-        return this.#resolve(node)
+        return this.#context.scope.resolve(node)
       case 'sign':
         return applyOperator(
           node.operator,
@@ -86,7 +98,7 @@ export class ExpressionTranslator {
       case 'arithmetic':
         return this.#arithmetic(node)
       case 'comparison':
-        return boolean(this.#compare(node.operator, this.translate(node.left), this.translate(node.right)))
+        return boolean(this.compare(node.operator, this.#comparand(node.left), this.#comparand(node.right)))
       case 'not':
         return boolean(not(this.condition(node.operand)))
       case 'logical':
@@ -96,44 +108,53 @@ export class ExpressionTranslator {
       case 'between': {
         const value = this.translate(node.operand)
         const operands = [
-          this.#compare('>=', value, this.translate(node.low)),
-          this.#compare('<=', value, this.translate(node.high)),
+          this.compare('>=', value, this.translate(node.low)),
+          this.compare('<=', value, this.translate(node.high)),
         ]
         return boolean({ kind: 'logical', operator: 'AND', operands, isStandard: true })
       }
       case 'in':
         // PostgreSQL ignores the second pair of parentheses in `IN ((SELECT ...))`.
-        if (node.list.length === 1 && isSubquery(node.list[0]!)) throw rejectDifference('subquery', node.position)
+        if (node.list.length === 1 && isSubquery(node.list[0]!) && node.list[0].name === 'SELECT')
+          return this.#context.translateSubquery({
+            ...node.list[0],
+            name: 'ANY',
+            operator: '=',
+            arguments: [node.operand],
+          })
         return boolean(this.#isAnyOf(node.operand, node.list))
       case 'like':
         return boolean(this.#like(this.translate(node.operand), this.translate(node.pattern), node.escape))
       case 'case':
         return this.#case(node)
       case 'call':
-        if (isSubquery(node)) return this.#translateSubquery(node)
-        return this.#operator(node) ?? translateCall(node, this.translate, translation)
+        if (isSubquery(node)) return this.#context.translateSubquery(node)
+        return this.#operator(node) ?? translateCall(node, { ...this.#context, translate: this.translate })
+      case 'array':
+        return buildArray(node.elements.map(this.translate), translation)
+      case 'subscript':
+        return pickElement(this.translate(node.base), this.translate(node.index), translation)
       default:
-        throw rejectDifference('other', node.position, 'An array or a row')
+        throw rejectDifference('row', node.position)
     }
   }
 
-  readonly equal = (a: Typed, b: Typed): Expression => this.#compare('=', a, b)
+  #comparand(node: Expression): Typed {
+    const interval = findInterval(node)
+    return interval === undefined ? this.translate(node) : measureInterval(interval)
+  }
 
   #arithmetic({ operator, left, right, position }: ExpressionOf<'arithmetic'>): Typed {
     const translation = this.#translation
     const interval = operator === '+' || operator === '-' ? findInterval(right) : undefined
     if (interval !== undefined)
       return addInterval(this.translate(left), interval, operator === '+' ? 1 : -1, translation)
-    if ((operator === '/' || operator === '%') && this.#caseDepth === 0 && mayBeZero(right)) {
-      const problem = 'If this divisor is zero, the whole query fails in PostgreSQL, but the view has a null.'
-      translation.warnings.push(
-        new SqlError('unsupported', problem, { position, hint: 'NULLIF(x, 0) gives both a null.' }),
-      )
-    }
+    if ((operator === '/' || operator === '%') && this.#caseDepth === 0 && mayBeZero(right, this.#context.hasGroups))
+      warn(translation, 'zeroDivisor', position)
     return applyOperator(operator, this.translate(left), this.translate(right), translation)
   }
 
-  #compare(operator: ExpressionOf<'comparison'>['operator'], a: Typed, b: Typed): Expression {
+  compare(operator: ExpressionOf<'comparison'>['operator'], a: Typed, b: Typed): Expression {
     const isOrdered = /^[<>]=?$/.test(operator)
     const [left, right] = unify([a, b], this.#translation, true).map((value) =>
       isOrdered ? toSortable(value, this.#translation) : requireEquality(value),
@@ -148,13 +169,18 @@ export class ExpressionTranslator {
   }
 
   #isAnyOf(operand: Expression, list: readonly Expression[]): Expression {
-    const [value, ...items] = unify([operand, ...list].map(this.translate), this.#translation)
-    const operands = items.map((item) => this.#compare('=', value!, item))
+    const given = [operand, ...list].map(this.translate)
+    const [value, ...items] = unify(
+      given,
+      this.#translation,
+      given.some(({ type }) => isPaddedType(type)),
+    )
+    const operands = items.map((item) => this.compare('=', value!, item))
     return operands.length === 1 ? operands[0]! : { kind: 'logical', operator: 'OR', operands, isStandard: true }
   }
 
   #like(text: Typed, pattern: Typed, escapeCharacter = '\\'): Expression {
-    const [a, b] = [text, pattern].map((value) => coerce(value, TEXT, this.#translation).node)
+    const [a, b] = [withPadding(text), pattern].map((value) => coerce(value, TEXT, this.#translation).node)
     return { kind: 'like', operand: a!, pattern: b!, escape: escapeCharacter, isStandard: true }
   }
 
@@ -175,22 +201,27 @@ export class ExpressionTranslator {
     const reject = (value: Typed) => rejectDifference('other', position, `${name} on ${formatPostgresType(value.type)}`)
     switch (name) {
       case '::':
+        if (first!.kind === 'array' && text.endsWith('[]'))
+          return this.#castElements(first!.elements, text.slice(0, -2))
         return this.#cast(this.translate(first!), text)
       case 'CONCAT': {
         const parts = [first!, second!].map(this.translate)
-        const opaque = parts.find(({ type }) => type.kind === 'opaque' && type.name.startsWith('json'))
-        if (opaque !== undefined) throw rejectDifference('other', position, 'The operator || on JSON')
+        if (parts.some(({ type }) => isJsonType(type) || type.kind === 'array'))
+          throw rejectDifference('other', position, 'The operator || on JSON or arrays')
         const strings = parts.map((part) => cast(part, TEXT, translation).node)
         return { node: callOf('FLINK.CONCAT', ...strings), type: textOf(parts.map(({ type }) => type)) }
       }
       case 'ILIKE': {
-        const values = [first!, second!].map(this.translate)
+        const values = [withPadding(this.translate(first!)), this.translate(second!)]
         const type = textOf(values.map((value) => value.type))
         const [a, b] = values.map((value) => changeCase('LOWER', value, type, translation))
         return { node: this.#like(a!, b!), type: BOOL }
       }
-      case 'ANY':
-        return { node: this.#isAnyOf(first!, listElements(second!)), type: BOOL }
+      case 'ANY': {
+        const elements = listElements(second!)
+        if (elements !== undefined) return { node: this.#isAnyOf(first!, elements), type: BOOL }
+        return searchArray(this.translate(second!), this.translate(first!), translation)
+      }
       case 'COLLATE': {
         if (text !== 'C' && text !== 'POSIX') throw rejectDifference('collation', position, `COLLATE "${text}"`)
         return { node: coerce(this.translate(first!), TEXT, translation).node, type: { kind: 'text', collation: 'C' } }
@@ -204,13 +235,22 @@ export class ExpressionTranslator {
       case '->':
       case '->>': {
         const value = this.translate(first!)
-        if (value.type.kind !== 'opaque' || !value.type.name.startsWith('json')) throw reject(value)
+        if (!isJsonType(value.type)) throw reject(value)
         const node = postgres('JSON_PROPERTY', value.node, stringOf(text))
         return name === '->' ? { node, type: value.type } : { node: postgres('JSON_TEXT', node), type: TEXT }
       }
       default:
         return undefined
     }
+  }
+
+  #castElements(elements: readonly Expression[], name: string): Typed {
+    const { type: element } = this.#cast(this.translate({ kind: 'null' }), name)
+    if (elements.length === 0) return emptyArrayOf({ kind: 'array', element })
+    return buildArray(
+      elements.map((one) => this.#cast(this.translate(one), name)),
+      this.#translation,
+    )
   }
 
   #cast(value: Typed, name: string): Typed {
@@ -221,7 +261,9 @@ export class ExpressionTranslator {
       return { node: length === undefined ? node : postgres('LEFT', node, bigintOf(Number(length))), type }
     }
     // A cast to fewer digits of a second rounds.
-    const type = /^timestamp.*\([0-5]\)$|^double precision\(/.test(name) ? undefined : parsePostgresType(name)
+    const type = /^time.*\([0-5]\)|^double precision\(/.test(name)
+      ? undefined
+      : parsePostgresType(name.replace(/^varchar\[]$/, 'text[]'))
     if (type !== undefined) return cast(value, type, translation)
     if (translation.database.enums.includes(name) && ['unknown', 'enum', 'text'].includes(value.type.kind))
       return {
@@ -232,20 +274,29 @@ export class ExpressionTranslator {
   }
 }
 
-/** Returns the elements of `ARRAY[...]`. pg_dump casts the whole array. */
-function listElements(node: Expression): readonly Expression[] {
-  if (node.kind === 'array' && node.elements.length > 0) return node.elements
-  const [array, type] = node.kind === 'call' && node.name === '::' ? node.arguments : []
-  if (array === undefined || type?.kind !== 'string')
-    throw rejectDifference('other', node.position, 'ANY or ALL of anything but ARRAY[...]')
-  return listElements(array).map((element) => callOf('::', element, stringOf(type.value.replace(/\[\]$/, ''))))
+/** Unlike a function, LIKE sees the spaces at the end of a character(n). */
+function withPadding(value: Typed): Typed {
+  return isPaddedType(value.type) ? { node: value.node, type: TEXT } : value
 }
 
-function mayBeZero(node: Expression): boolean {
+/** Returns the elements of `ARRAY[...]`, or of a literal of plain words. pg_dump casts the whole array. */
+function listElements(node: Expression): readonly Expression[] | undefined {
+  if (node.kind === 'array' && node.elements.length > 0) return node.elements
+  if (node.kind === 'string' && /^\{[\w.-]+(, *[\w.-]+)*\}$/.test(node.value))
+    return node.value
+      .slice(1, -1)
+      .split(/, */)
+      .map((word) => (/^null$/i.test(word) ? { kind: 'null' } : stringOf(word)))
+  const [array, type] = node.kind === 'call' && node.name === '::' ? node.arguments : []
+  if (array === undefined || type?.kind !== 'string') return undefined
+  return listElements(array)?.map((element) => callOf('::', element, stringOf(type.value.replace(/\[\]$/, ''))))
+}
+
+function mayBeZero(node: Expression, hasGroups: boolean): boolean {
   if (node.kind === 'number') return Number(node.text) === 0
   if (node.kind !== 'call')
     return findParts(node, (part): part is Expression => part.kind === 'column' || part.kind === 'call').length > 0
-  if (node.name === '::') return mayBeZero(node.arguments[0]!)
+  if (node.name === '::') return mayBeZero(node.arguments[0]!, hasGroups)
   const countsRows = node.name === 'count' && node.arguments.length === 0 && node.filter === undefined
-  return !countsRows && node.name !== 'nullif' && node.name !== 'greatest'
+  return !(countsRows && (hasGroups || node.over)) && node.name !== 'nullif' && node.name !== 'greatest'
 }

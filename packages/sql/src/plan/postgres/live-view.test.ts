@@ -14,11 +14,12 @@ function tableOf(name: string, columns: string, key = ['id']) {
 }
 
 const TABLES = [
-  tableOf('users', 'id integer, name text, Mood enum, doc jsonb, tags text[], score double precision'),
+  tableOf('users', 'id integer, name text, Mood enum, doc jsonb, tags bytea, score double precision'),
   tableOf('orders', 'id bigint, user_id integer, total numeric(9,2), units numeric, placed timestamp with time zone'),
   tableOf('visits', 'user_id integer', []),
   { ...tableOf('old', 'id integer'), problem: 'it is unlogged' },
 ]
+const VIEWS = [{ schema: 'public', name: 'recent', definition: 'SELECT id FROM orders WHERE placed > now();' }]
 const DATABASE = {
   version: 170_000,
   timeZone: 'UTC',
@@ -29,7 +30,16 @@ const DATABASE = {
 } as const
 
 function plan(query: string, more: Partial<ViewRequest> = {}) {
-  const request = { name: 'v', sync: 'shop', placeholder: '?', database: DATABASE, tables: TABLES, query, ...more }
+  const request = {
+    name: 'v',
+    sync: 'shop',
+    placeholder: '?',
+    database: DATABASE,
+    tables: TABLES,
+    views: VIEWS,
+    query,
+    ...more,
+  }
   return planLiveView(request, { catalog: Catalog.EMPTY, functions: new FunctionCatalog(), settings: {} })
 }
 
@@ -41,25 +51,17 @@ describe('the plan of a live view', () => {
     ],
     ["SELECT id FROM orders WHERE placed > 'today'", 'without any change of a row'],
     ['SELECT id, current_date FROM orders', 'CURRENT_DATE is not supported'],
-    ['SELECT id, rank() OVER (ORDER BY id) FROM users', 'rank(...) OVER'],
-    ['SELECT id FROM users ORDER BY id LIMIT 3', 'LIMIT is not supported'],
-    ['SELECT id FROM users OFFSET 3', 'found OFFSET'],
-    ['SELECT DISTINCT ON (name) id FROM users ORDER BY name', 'PostgreSQL then keeps any row'],
     ['SELECT DISTINCT ON (id) name FROM users ORDER BY id, name', 'COLLATE "C"'],
-    ["SELECT id, string_agg(name, ',' ORDER BY name) FROM users GROUP BY id", 'The aggregate string_agg'],
-    ['SELECT name, sum(score) FROM users GROUP BY name', 'depends on the order of the rows'],
-    ['SELECT user_id, avg(units) FROM orders GROUP BY 1', 'x::numeric(30, 10)'],
-    ['SELECT total / 3 / 7 AS x FROM orders', 'Dividing a quotient'],
+    ["SELECT id, string_agg(name, ',' ORDER BY name) FROM users GROUP BY id", 'COLLATE "C"'],
     ['SELECT id, max(name) FROM users GROUP BY id', 'COLLATE "C"'],
     ['SELECT id FROM users WHERE "Mood" < \'ok\'', 'the order of an enum'],
     ['SELECT mood FROM users', 'Did you mean "Mood"?'],
     ["SELECT id FROM users WHERE name ~ 'a'", 'The operator ~'],
-    ['SELECT * FROM users', 'The type text[] of users.tags'],
+    ['SELECT * FROM users', 'The type bytea of users.tags'],
     ['SELECT DISTINCT doc FROM users', 'Comparing or grouping jsonb'],
-    ['SELECT units::text FROM orders', 'Casting this numeric to text'],
     ['SELECT placed::timestamp(0) FROM orders', 'The type timestamp without time zone(0)'],
     ["SELECT placed AT TIME ZONE 'UTC+2' FROM orders", 'The time zone UTC+2'],
-    ["SELECT to_char(placed, 'Month') FROM orders", "the pattern 'Month'"],
+    ["SELECT to_char(placed, 'TMMonth') FROM orders", "the pattern 'TMMonth'"],
     ["SELECT placed + interval '1.5 days' AS x FROM orders", 'not a list of integers with units'],
     ['SELECT u.id FROM users u, visits v RIGHT JOIN orders o ON o.user_id = v.user_id', 'after a comma'],
     ['SELECT id FROM users FULL JOIN orders USING (id)', 'Write ON.'],
@@ -67,18 +69,58 @@ describe('the plan of a live view', () => {
     ['SELECT id FROM users, orders', 'The column id is ambiguous'],
     ['SELECT u.id, o.id FROM users u JOIN orders o ON o.user_id = u.id', 'two columns named id'],
     ['SELECT id + 1 FROM users', 'Column 1 of the view has no name'],
-    ['SELECT id FROM users WHERE id NOT IN (SELECT user_id FROM orders)', 'If neither side can be null'],
-    ['SELECT id FROM users WHERE NOT (id IN (SELECT user_id FROM orders))', 'If neither side can be null'],
-    ['SELECT id FROM users WHERE id IN ((SELECT id FROM orders WHERE id = users.id))', 'Name it in WITH'],
-    ['SELECT (SELECT total FROM orders WHERE user_id = u.id) FROM users u', 'may have several rows'],
-    ['SELECT (SELECT count(*) FROM orders WHERE user_id < u.id) FROM users u', 'other than in an equality'],
-    ['SELECT (SELECT count(name) FROM orders) FROM users', 'other than in an equality'],
-    ['SELECT id FROM users WHERE EXISTS (SELECT count(*) FROM orders)', 'without GROUP BY'],
+    ['SELECT (SELECT count(name) FROM orders) FROM users', 'An aggregate of only the outer row'],
     ['SELECT u.id FROM users u JOIN orders o ON EXISTS (SELECT 1 FROM visits)', 'A subquery in ON'],
     ['SELECT name, (SELECT count(*) FROM orders WHERE user_id = u.id) FROM users u GROUP BY name', 'GROUP BY nor'],
+    ['SELECT id, count(*) FROM users', 'neither in GROUP BY'],
+    ['SELECT count(*), (SELECT count(*) FROM orders WHERE user_id = u.id) AS n FROM users u', 'neither in GROUP BY'],
+    ['SELECT array_agg(id) FROM (SELECT id FROM orders ORDER BY placed) o', 'Repeat that ORDER BY'],
+    ['SELECT * FROM (SELECT id FROM orders ORDER BY placed) o LIMIT 3', 'Repeat that ORDER BY'],
+    ['SELECT sum(id) OVER (ORDER BY id RANGE 2 PRECEDING) FROM users', 'Write the whole window with ROWS'],
+    ['SELECT rank() FROM users', 'needs OVER'],
+    [
+      'SELECT (SELECT count(*) FROM (SELECT 1 FROM orders WHERE user_id = u.id) o) FROM users u',
+      'A column of the outer row',
+    ],
+    ['SELECT id FROM users WHERE (id, id) IN (SELECT id, user_id FROM orders)', 'A row of several values'],
+    ['SELECT json_agg(v) FROM users LEFT JOIN visits v ON user_id = id', 'Name its columns'],
+    ['SELECT n FROM generate_series(1, 3) n', 'A function in FROM'],
+    ['SELECT id FROM users, unnest(ARRAY[1]) n', 'A function in FROM'],
+    ['WITH RECURSIVE r AS (SELECT 1) SELECT * FROM r', 'WITH RECURSIVE is not'],
+    ['SELECT 1 AS one', 'must read a table'],
+    ['CREATE VIEW v AS SELECT id FROM users; CREATE INDEX ON v (id)', 'Remove the other statements'],
+    ['SELECT id FROM recent', 'at "recent": In the view recent: The function now'],
     ['SELECT id FROM old', 'because it is unlogged'],
     ['SELECT id FROM user', 'Did you mean users?'],
   ])('rejects %s', (query, message) => expect(() => plan(query)).toThrow(message))
+
+  it.each([
+    ['SELECT id FROM orders ORDER BY total LIMIT 3', 'If rows tie'],
+    ['SELECT id FROM orders ORDER BY total, id LIMIT 3', undefined],
+    ['SELECT DISTINCT ON (name) id FROM users ORDER BY name', 'If rows tie'],
+    ['SELECT id, row_number() OVER (ORDER BY total) FROM orders', 'If rows tie'],
+    ['SELECT id, rank() OVER (ORDER BY total), sum(total) OVER (ORDER BY placed) FROM orders', undefined],
+    ["SELECT string_agg(name, ',') FROM users", 'Add an ORDER BY'],
+    ["SELECT string_agg(DISTINCT name, ',') FROM users", 'in another order'],
+    ["SELECT string_agg(name, ',' ORDER BY id), array_agg(DISTINCT id) FROM users", undefined],
+    ['SELECT name, sum(score) FROM users GROUP BY name', 'rounds the exact sum once'],
+    ['SELECT user_id, avg(units) FROM orders GROUP BY 1', 'x::numeric(30, 10)'],
+    ['SELECT total / 3 / 7 AS x FROM orders', 'x::numeric(30, 10)'],
+    ['SELECT units::text FROM orders', 'without zeros at its end'],
+    ['SELECT sum(total) / count(*) AS x FROM orders', 'If this divisor is zero'],
+    ['SELECT (SELECT total FROM orders WHERE user_id = u.id) FROM users u', 'has several rows'],
+    ['SELECT (SELECT total FROM orders WHERE id = u.id) FROM users u', undefined],
+  ])('warns only if PostgreSQL may have another result: %s', (query, message) =>
+    expect(plan(query).warnings).toEqual(message ? [expect.stringContaining(message)] : []),
+  )
+
+  it('takes the query and the names of the columns from CREATE VIEW', () => {
+    const query = 'WITH o AS NOT MATERIALIZED (SELECT * FROM orders) SELECT user_id, count(*) FROM o GROUP BY 1'
+    const { view } = plan(
+      `CREATE MATERIALIZED VIEW IF NOT EXISTS s.other (who) WITH (fillfactor = 70) AS ${query} WITH NO DATA;`,
+    )
+    expect([view.name, view.key, view.columns.map(({ name }) => name)]).toEqual(['v', ['who'], ['who', 'count']])
+  })
 
   const JOINED = 'FROM orders o JOIN users u ON u.id = o.user_id'
   it.each([
@@ -96,6 +138,9 @@ describe('the plan of a live view', () => {
     ['SELECT id, (SELECT count(*) FROM orders WHERE user_id = u.id) FROM users u', true],
     ['SELECT DISTINCT ON (1) user_id AS id, total FROM orders ORDER BY id, placed DESC', true],
     ['SELECT DISTINCT ON (1, 2) user_id AS id, total FROM orders ORDER BY 1, 2, placed', false],
+    ['SELECT id, rank() OVER (ORDER BY total) FROM orders', true],
+    ['SELECT u.id FROM users u, LATERAL (SELECT 1 FROM orders WHERE user_id = u.id LIMIT 1) o', true],
+    ['SELECT o.id FROM users u, LATERAL (SELECT id FROM orders WHERE user_id > u.id LIMIT 1) o', false],
     ['SELECT id FROM users UNION SELECT id FROM orders', true],
     ['SELECT id FROM users UNION ALL SELECT id FROM orders', false],
   ])('knows whether id is a key of %s', (query, isKey) => {

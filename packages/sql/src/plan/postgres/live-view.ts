@@ -7,7 +7,6 @@ import type { DatabaseTable, LiveView, ViewRequest } from '../../catalog/live-vi
 import type { Step } from '../../catalog/query-plan.ts'
 import type { Source } from '../../catalog/source.ts'
 import { SqlError } from '../../errors.ts'
-import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import { parsePostgresQuery } from '../../syntax/postgres/parse-query.ts'
 import { storedTypeOf } from '../../types/postgres-type.ts'
 import type { PlanContext } from '../context.ts'
@@ -18,8 +17,9 @@ import { createId, finishQuery } from '../persistent-query.ts'
 import { Planning } from '../planning.ts'
 import { referenceTo } from '../relation.ts'
 import { isKeyColumn } from '../repartition.ts'
-import { columnName } from './scope.ts'
-import { labelOf, QueryTranslator, type TableUse, type TranslatedQuery } from './select.ts'
+import { QueryTranslator, type TranslatedQuery } from './query.ts'
+import { columnName, withNames } from './scope.ts'
+import { labelOf, SourceTables, type TableUse } from './source-tables.ts'
 import { postgres, type Translation } from './typed.ts'
 
 export interface PlannedView {
@@ -29,6 +29,7 @@ export interface PlannedView {
   readonly warnings: readonly string[]
 }
 
+const INTERVAL = { kind: 'opaque', name: 'interval' } as const
 const JSON_FORMAT = { name: 'JSON', isWrapped: true } as const
 /** A sum of integers is a bigint, also after their column has been widened. */
 const SETTINGS = { 'ksql.fail.on.sum.overflow': 'true' }
@@ -61,12 +62,23 @@ function quoteQuery({ problem, position, hint }: SqlError, { query }: ViewReques
 function plan(request: ViewRequest, context: PlanContext): PlannedView {
   const { name, sync, database } = request
   const translation: Translation = { database, warnings: [], pinsIntegers: false }
-  const translator = new QueryTranslator(request.tables, translation, new Planning(context, 'persistent'))
-  const translated = translator.translate(parsePostgresQuery(request.query))
-  const columns = translated.names.map((column, index) => ({ name: column, type: translated.typeAt(index) }))
+  const tables = new SourceTables(request)
+  const translator = new QueryTranslator(
+    tables,
+    translation,
+    new Planning({ ...context, isLowered: true }, 'persistent'),
+  )
+  const parsed = parsePostgresQuery(request.query)
+  const translated = withNames(translator.translate(parsed.query), parsed.names)
+  const types = translated.names.map((_, index) => translated.typeAt(index))
+  const columns = types.map((type, index) => ({
+    name: translated.names[index]!,
+    type: type.kind === 'duration' ? INTERVAL : type,
+  }))
   checkColumns(columns)
   const keyIndexes = chooseKey(request.key, translated)
-  const inputs = [...translator.uses].map(([table, use]) => toInput(table, use, request, translation))
+  if (tables.uses.size === 0) throw new SqlError('unknown-source', 'The query of a view must read a table.')
+  const inputs = [...tables.uses].map(([table, use]) => toInput(table, use, request, translation))
   const catalog = inputs.reduce(
     (all, source) => all.apply({ version: VIEW_VERSION, statement: '', change: { kind: 'putSource', source } }),
     Catalog.EMPTY,
@@ -78,7 +90,12 @@ function plan(request: ViewRequest, context: PlanContext): PlannedView {
     { ...context, catalog, overrides, settings, isLowered: true, tolerate: undefined },
     'persistent',
   )
-  const rows = withKey(planFlinkQuery(translated.query, { isOutermost: true }, planning), keyIndexes, planning)
+  const computed = planFlinkQuery(translated.query, { isOutermost: true }, planning)
+  const withIntervals = computed.columns.map((column, index) => ({
+    name: column.name,
+    expression: types[index]!.kind === 'duration' ? postgres('TO_INTERVAL', referenceTo(column)) : referenceTo(column),
+  }))
+  const rows = withKey(projectRows(computed, withIntervals, planning), keyIndexes, planning)
   // A number without a scale of its own is stored with many zeros.
   const items = rows.columns.map((column, index) => {
     const { type } = columns[index]!
@@ -126,13 +143,13 @@ function plan(request: ViewRequest, context: PlanContext): PlannedView {
     // The tables of a sync are not in the catalog.
     query: { ...query, sources: [] },
     view,
-    tables: [...translator.uses.keys()],
-    warnings: translation.warnings.map((warning) => quoteQuery(warning, request)),
+    tables: [...tables.uses.keys()],
+    warnings: [...new Set(translation.warnings.map((warning) => quoteQuery(warning, request)))],
   }
 }
 
 function checkColumns(columns: LiveView['columns']): void {
-  for (const [index, { name, type }] of columns.entries()) {
+  for (const [index, { name }] of columns.entries()) {
     const hint = 'Name it with AS.'
     if (name === '?column?' || /^_ottla_/i.test(name))
       throw new SqlError('invalid-column', `Column ${index + 1} of the view has no name that a table can use.`, {
@@ -140,7 +157,6 @@ function checkColumns(columns: LiveView['columns']): void {
       })
     if (columns.slice(0, index).some((other) => other.name.toLowerCase() === name.toLowerCase()))
       throw new SqlError('duplicate-name', `The view has two columns named ${name}.`, { hint })
-    if (type.kind === 'duration') throw rejectDifference('other', undefined, `The computed interval ${name}`)
   }
 }
 

@@ -1,10 +1,11 @@
 /** The relations of one FROM clause: their names, and which columns tell their rows apart. */
 import { type Position, SqlError, suggestName } from '../../errors.ts'
 import type { Expression, ExpressionOf } from '../../syntax/expression.ts'
+import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import type { JoinType } from '../../syntax/query.ts'
 import type { PostgresType } from '../../types/postgres-type.ts'
 import { findColumns, splitConjunction } from '../columns.ts'
-import type { Typed } from './typed.ts'
+import { TRUE, type Typed } from './typed.ts'
 
 /** A table or a subquery. The engine's query knows its columns as `c0`, `c1` and so on. */
 export interface Relation {
@@ -13,8 +14,15 @@ export interface Relation {
   typeAt(index: number): PostgresType
   /** Returns true only if no two rows are equal in these columns. */
   isUnique(indexes: ReadonlySet<number>): boolean
-  readonly isTable: boolean
+  /** Set for a table. It has the positions of the primary key, which can be empty. */
+  readonly key?: readonly number[]
+  /** True if its query has an ORDER BY, which PostgreSQL keeps in practice. */
+  readonly isOrdered?: boolean
+  /** True if `isUnique` holds only among the rows for one row of the earlier relations. */
+  readonly isLateral?: boolean
 }
+
+export type Item = Typed & { readonly name: string }
 
 interface Member {
   readonly alias: string | undefined
@@ -41,12 +49,23 @@ export class FromScope {
   /** The joins that stand for subqueries in expressions, with the columns that choose their rows. */
   readonly #lookups = new Map<string, readonly ExpressionOf<'column'>[]>()
   readonly #outer: FromScope | undefined
+  readonly #isCorrelated: boolean
   readonly #prefix: string
 
-  /** `outer` is the scope of the expression that this one is a subquery in. */
-  constructor(outer?: FromScope) {
+  /** `outer` is the scope that this one is a subquery in. Using its columns is an error unless `isCorrelated` is true. */
+  constructor(outer?: FromScope, isCorrelated = true) {
     this.#outer = outer
+    this.#isCorrelated = isCorrelated
     this.#prefix = `${outer ? outer.#prefix : ''}t`
+  }
+
+  get isOrdered(): boolean {
+    return this.#members.some(({ relation }) => relation.isOrdered)
+  }
+
+  /** Returns the scope in which a subquery of FROM finds the names that it lacks. */
+  get outer(): FromScope | undefined {
+    return this.#outer
   }
 
   /** Returns the relation's alias in the engine's query. */
@@ -79,6 +98,28 @@ export class FromScope {
     return this.#lookups.has(source!) || this.#members.some(({ id }) => id === source)
   }
 
+  isLookup({ source }: ExpressionOf<'column'>): boolean {
+    return this.#lookups.has(source!)
+  }
+
+  /** Returns the columns of the relation that an expression names as a whole, and what is null exactly if a join lacks its row. */
+  findRow(node: Expression): { readonly fields: () => Item[]; readonly marker: Expression } | undefined {
+    if (node.kind !== 'column' || (node.name !== '*' && (node.source !== undefined || this.#reaches(node))))
+      return undefined
+    const alias = node.source ?? node.name
+    const at = this.#members.findIndex((one) => one.alias === alias)
+    const member = this.#members[at]
+    if (member === undefined) return undefined
+    const fields = () => this.expand(alias, node.position!)
+    const isPadded =
+      /LEFT|FULL/.test(member.joinType) ||
+      this.#members.slice(at + 1).some(({ joinType }) => /RIGHT|FULL/.test(joinType))
+    if (!isPadded) return { fields, marker: TRUE }
+    const { key = [], isUnique } = member.relation
+    if (key.length > 0 && isUnique(new Set(key))) return { fields, marker: toTyped(columnsOf(member)[key[0]!]!).node }
+    throw rejectDifference('wholeRow', node.position)
+  }
+
   /** Notes how the last relation is joined. */
   noteJoin(joinType: JoinType, on: Expression | undefined): void {
     Object.assign(this.#members.at(-1)!, { joinType, on })
@@ -99,26 +140,38 @@ export class FromScope {
 
   readonly resolve = (column: ExpressionOf<'column'>): Typed => {
     const { source, name, position } = column
-    if (this.#outer && !this.#knows(column) && this.#outer.#reaches(column)) return this.#outer.resolve(column)
+    if (this.#outer && !this.#knows(column) && this.#outer.#reaches(column)) {
+      if (this.#isCorrelated) return this.#outer.resolve(column)
+      throw rejectDifference('correlation', position)
+    }
+    if (name === '*' || (source === undefined && !this.has(name) && this.#members.some(({ alias }) => alias === name)))
+      throw rejectDifference('wholeRow', position)
     return toTyped(findOne(this.#list(source, position), name, position), position)
   }
 
-  expand(source: string | undefined, position: Position): (Typed & { readonly name: string })[] {
+  expand(source: string | undefined, position: Position): Item[] {
     return this.#list(source, position).map((one) => ({ ...toTyped(one, position), name: one.name }))
   }
 
   /** Returns whether a column belongs to a table whose primary key is among the expressions, as GROUP BY allows. */
   dependsOnKey(column: ExpressionOf<'column'>, keys: readonly Expression[]): boolean {
+    if (!this.owns(column)) return true
     const lookup = this.#lookups.get(column.source!)
     if (lookup) return lookup.every((one) => plainColumns(keys).has(idOf(one)) || this.dependsOnKey(one, keys))
     const member = this.#members.find(({ id }) => id === column.source)!
-    return member.relation.isTable && member.relation.isUnique(indexesIn(member, plainColumns(keys)))
+    return member.relation.key !== undefined && member.relation.isUnique(indexesIn(member, plainColumns(keys)))
   }
 
   /** Returns what is the same in all rows that are equal in some expressions, and that meet a condition. */
   follow(given: readonly Expression[], where: Expression | undefined) {
     const members = this.#members
     const known = plainColumns(given)
+    // A column of the outer row is a constant here.
+    const isConstant = (node: Expression) => !findColumns(node).some((column) => this.owns(column))
+    for (const node of where ? splitConjunction(where) : []) {
+      const sides = node.kind === 'comparison' && node.operator === '=' ? [node.left, node.right] : []
+      if (sides.some(isConstant)) for (const id of plainColumns(sides)) known.add(id)
+    }
     const fixed = new Set<Member>()
     // The padded rows of a full join can equal rows whose key is null.
     const hasFull = members.some(({ joinType }) => joinType === 'FULL')
@@ -128,16 +181,20 @@ export class FromScope {
       size = known.size + fixed.size
       for (const [a, b] of [...inner, ...listEqualities(where)]) if (known.has(a)) known.add(b)
       for (const [position, member] of members.entries()) {
-        if (member.joinType === 'LEFT' && !hasRight && members.slice(0, position).every((one) => fixed.has(one)))
+        const hasFixedLeft = !hasRight && members.slice(0, position).every((one) => fixed.has(one))
+        if (member.relation.isLateral && !hasFixedLeft) continue
+        if (member.joinType === 'LEFT' && hasFixedLeft)
           for (const [a, b] of listEqualities(member.on)) if (!a.startsWith(`${member.id}.`)) known.add(b)
         if (fixed.has(member) || !member.relation.isUnique(indexesIn(member, known))) continue
         fixed.add(member)
         for (const index of member.relation.names.keys()) known.add(`${member.id}.${columnName(index)}`)
       }
     }
+    const isKnown = (column: ExpressionOf<'column'>): boolean =>
+      known.has(idOf(column)) || !this.owns(column) || this.#lookups.get(column.source!)?.every(isKnown) === true
     return {
       isOneRow: fixed.size === members.length,
-      covers: (node: Expression) => findColumns(node).every((column) => known.has(idOf(column))),
+      covers: (node: Expression) => findColumns(node).every(isKnown),
     }
   }
 
@@ -199,4 +256,9 @@ function listEqualities(condition: Expression | undefined): (readonly [string, s
     if (node.left.kind !== 'column' || node.right.kind !== 'column') return []
     return [[idOf(node.left), idOf(node.right)] as const, [idOf(node.right), idOf(node.left)] as const]
   })
+}
+
+/** Renames the first columns. */
+export function withNames<T extends Relation>(relation: T, names: readonly string[] = []): T {
+  return { ...relation, names: relation.names.map((name, index) => names[index] ?? name) }
 }

@@ -1,17 +1,20 @@
 /** Expressions of the engine with their types in PostgreSQL, and the conversions between those types. */
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import type { DatabaseFacts } from '../../catalog/live-view.ts'
-import { SqlError } from '../../errors.ts'
+import { type Position, SqlError } from '../../errors.ts'
 import { POSTGRES_PREFIX } from '../../functions/postgres/index.ts'
+import { checkJson } from '../../functions/postgres/json.ts'
 import { parseInteger, parseNumeric } from '../../functions/postgres/numbers.ts'
 import { convertTime } from '../../functions/postgres/times.ts'
 import { callOf, type Expression, integerOf, stringOf } from '../../syntax/expression.ts'
-import { rejectDifference } from '../../syntax/postgres/differences.ts'
+import { type CAVEATS, describeCaveat, rejectDifference } from '../../syntax/postgres/differences.ts'
 import { EvaluationError } from '../../types/evaluation-error.ts'
 import { microsOf, parseIsoTime, timeOf } from '../../types/postgres-time.ts'
 import {
   FREE_SCALE,
   formatPostgresType,
+  isJsonType,
+  isPaddedType,
   isTimeKind,
   type NumericType,
   numericOf,
@@ -35,6 +38,17 @@ export interface Translation {
   pinsIntegers: boolean
 }
 
+export function warn({ warnings }: Translation, kind: keyof typeof CAVEATS, position: Position | undefined): void {
+  warnings.push(describeCaveat(kind, position))
+}
+
+export const TRUE: Expression = { kind: 'boolean', value: true }
+export const FALSE: Expression = { kind: 'boolean', value: false }
+export const isNull = (operand: Expression): Expression => ({ kind: 'isNull', operand })
+
+export const JSON_TYPE: PostgresType = { kind: 'opaque', name: 'json' }
+export const JSONB: PostgresType = { kind: 'opaque', name: 'jsonb' }
+const BPCHAR: PostgresType = { kind: 'opaque', name: 'bpchar' }
 export const TEXT: PostgresType = { kind: 'text' }
 export const BOOL: PostgresType = { kind: 'boolean' }
 export const INT4: PostgresType = { kind: 'integer' }
@@ -102,6 +116,11 @@ function readLiteral({ node }: Typed, type: PostgresType, { database }: Translat
   if (kind === 'integer') return { node: bigintOf(asLiteral(() => parseInteger(text))), type }
   if (kind === 'double') return { node: plainCast(numericLiteral(text).node, DOUBLE), type }
   if (kind === 'text' || kind === 'enum') return { node, type }
+  if (isPaddedType(type)) return { node, type: BPCHAR }
+  if (isJsonType(type)) return toJsonType(stringOf(asLiteral(() => checkJson(text))), type)
+  if (kind === 'array' && text.trim() === '{}') return emptyArrayOf(type)
+  if (kind === 'time' && /^\d\d:[\d:.]+$/.test(text))
+    return { node: stringOf(asLiteral(() => parseIsoTime(`2000-01-01 ${text}`)).local.slice(11)), type }
   if (kind === 'boolean' && /^(t|true|f|false)$/i.test(text))
     return { node: { kind: 'boolean', value: /^t/i.test(text) }, type }
   if (kind === 'uuid' && /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(text))
@@ -118,6 +137,16 @@ function readLiteral({ node }: Typed, type: PostgresType, { database }: Translat
   return { node: stringOf(time), type }
 }
 
+/** Gives valid JSON the type json or jsonb. */
+export function toJsonType(node: Expression, type: PostgresType): Typed {
+  return { node: formatPostgresType(type) === 'jsonb' ? postgres('TO_JSONB', node, FALSE) : node, type }
+}
+
+export function emptyArrayOf(type: PostgresType & { readonly kind: 'array' }): Typed {
+  const nothing = plainCast(NULL, storedTypeOf(type.element))
+  return { node: postgres('REMOVE', { kind: 'array', elements: [nothing] }, nothing), type }
+}
+
 /** Converts an integer or a literal to a numeric of its own scale. */
 export function toNumeric(value: Typed, translation: Translation): Typed & { readonly type: NumericType } {
   const { node, type } = value.type.kind === 'numeric' ? value : coerce(value, numericOf(0), translation, true)
@@ -130,6 +159,9 @@ export function coerce(given: Typed, to: PostgresType, translation: Translation,
   const { node, type: from } = value
   if (from.kind === 'numeric' && to.kind === 'numeric' && (keepsScale || from.scale === to.scale))
     return { node, type: keepsScale ? from : to }
+  if (from.kind === 'array' && to.kind === 'array') return coerceArray(value, from.element, to.element)
+  if (isPaddedType(from) && to.kind === 'text')
+    return { node: postgres('TRIM', node, stringOf(' '), stringOf('r')), type: TEXT }
   if (from.kind === to.kind && to.kind !== 'numeric') return { node, type: from }
   if (isNumber(from) && to.kind !== 'real' && NUMBER_KINDS.indexOf(from.kind) <= NUMBER_KINDS.indexOf(to.kind))
     return { node: plainCast(node, storedTypeOf(to)), type: to }
@@ -138,9 +170,22 @@ export function coerce(given: Typed, to: PostgresType, translation: Translation,
   throw rejectDifference('other', node.position, `Using ${formatPostgresType(from)} as ${formatPostgresType(to)}`)
 }
 
+/** The elements are not converted, so both types must store them alike. */
+function coerceArray({ node }: Typed, from: PostgresType, to: PostgresType): Typed {
+  const describe = (type: PostgresType) =>
+    type.kind === 'numeric' ? type.scale : type.kind === 'opaque' ? type.name : type.kind
+  if (describe(from) === describe(to)) return { node, type: { kind: 'array', element: from } }
+  throw rejectDifference(
+    'other',
+    node.position,
+    `Using this ${formatPostgresType(from)}[] as that ${formatPostgresType(to)}[]`,
+  )
+}
+
 /** Converts values to the type that CASE, COALESCE, UNION or a comparison chooses for them. */
 export function unify(given: readonly Typed[], translation: Translation, isOperator = false): Typed[] {
   const known = given.map(({ type }) => type).filter(({ kind }) => kind !== 'unknown')
+  if (known.some(isPaddedType)) return unifyPadded(given, translation, isOperator)
   const rankOf = ({ kind }: PostgresType) => Math.max(NUMBER_KINDS.indexOf(kind), TIME_KINDS.indexOf(kind))
   let type = known.reduce((a, b) => (rankOf(b) > rankOf(a) ? b : a), known[0] ?? TEXT)
   // An operator compares a real with any other number as a double.
@@ -163,6 +208,16 @@ export function unify(given: readonly Typed[], translation: Translation, isOpera
   return values.map((value) => ({ node: coerce(value, type, translation).node, type }))
 }
 
+function unifyPadded(given: readonly Typed[], translation: Translation, isOperator: boolean): Typed[] {
+  // PostgreSQL trims a varchar that meets a character, but not a text, and a view takes one for the other.
+  if (given.some(({ type }) => type.kind !== 'unknown' && !isPaddedType(type)))
+    throw rejectDifference('padding', undefined)
+  const names = new Set(given.flatMap(({ node, type }) => (node.kind === 'null' ? [] : formatPostgresType(type))))
+  const type: PostgresType = names.size === 1 ? { kind: 'opaque', name: [...names][0]! } : BPCHAR
+  const values = given.map((value) => ({ node: coerce(value, type, translation).node, type }))
+  return isOperator ? values.map((value) => coerce(value, TEXT, translation)) : values
+}
+
 export function widerInteger(types: readonly PostgresType[]): PostgresType {
   const has = (flag: 'isWide' | 'isSum') => types.some((type) => type.kind === 'integer' && type[flag])
   return { kind: 'integer', isWide: has('isWide'), isSum: has('isSum') }
@@ -180,16 +235,26 @@ export function round(value: Typed, places: number, rounding: string, translatio
   return { node: postgres('ROUND', zeroOf(type), node, integerOf(places), stringOf(rounding)), type }
 }
 
+/** Writes a value as text or as JSON. */
+export function write(name: 'TO_TEXT' | 'TO_JSON', { node, type }: Typed, translation: Translation): Expression {
+  const scalar = type.kind === 'array' ? type.element : type
+  if (scalar.kind === 'duration' || (scalar.kind === 'opaque' && scalar.name === 'interval'))
+    throw rejectDifference('other', node.position, 'Writing an interval as text')
+  if (scalar.kind === 'numeric' && scalar.minScale !== scalar.scale) warn(translation, 'zeros', node.position)
+  const zone = scalar.kind === 'timestamptz' ? checkZone(translation.database.timeZone) : 'UTC'
+  return postgres(name, node, stringOf(JSON.stringify(type)), stringOf(zone))
+}
+
 function castToText(value: Typed, translation: Translation): Typed {
   const { node, type } = value
-  if (type.kind === 'text' || type.kind === 'unknown') return coerce(value, TEXT, translation)
+  if (type.kind === 'text' || type.kind === 'unknown' || isPaddedType(type)) return coerce(value, TEXT, translation)
   const isPlain =
     ['uuid', 'enum', 'date'].includes(type.kind) || (type.kind === 'opaque' && /json|citext/.test(type.name))
   if (isPlain) return { node, type: TEXT }
   if (type.kind === 'integer' || type.kind === 'boolean' || (type.kind === 'numeric' && type.minScale === type.scale))
     return { node: plainCast(node, STRING), type: TEXT }
-  if (type.kind === 'opaque' && type.name.startsWith('character'))
-    return { node: postgres('TRIM', node, stringOf(' '), stringOf('r')), type: TEXT }
+  if (isNumber(type) || isTimeKind(type.kind) || type.kind === 'time')
+    return { node: write('TO_TEXT', value, translation), type: TEXT }
   throw rejectDifference('other', node.position, `Casting this ${formatPostgresType(type)} to text`)
 }
 
@@ -212,21 +277,47 @@ export function cast(value: Typed, to: PostgresType, translation: Translation): 
       return { node: postgres('TO_INTEGER', node), type: to }
     return { node: coerce(value, to, translation).node, type: to }
   }
+  if (to.kind === 'real' && from.kind !== 'real')
+    return { node: postgres('TO_REAL', cast(value, FLOAT8, translation).node), type: to }
   if (to.kind === 'boolean' && from.kind === 'integer') return { node: compare(node, '<>', bigintOf(0)), type: to }
   if (isTimeKind(from.kind) && isTimeKind(to.kind)) return toTime(value, to.kind, translation.database.timeZone)
-  if (to.kind === 'opaque' && formatPostgresType(from) !== to.name)
+  if (to.kind === 'time' && from.kind.startsWith('timestamp'))
+    return { node: postgres('TO_CLOCK', toTime(value, 'timestamp', translation.database.timeZone).node), type: to }
+  if (to.kind === 'double' && from.kind === 'text')
+    return coerce(cast(value, { kind: 'numeric', scale: FREE_SCALE }, translation), to, translation)
+  if (isJsonType(to) && (from.kind === 'text' || isJsonType(from)))
+    return toJsonType(from.kind === 'text' ? postgres('CHECK_JSON', node) : node, to)
+  if (
+    to.kind === 'opaque' &&
+    formatPostgresType(from) !== to.name &&
+    !(from.kind === 'unknown' && (isJsonType(to) || node.kind === 'null' || to.name === 'bpchar'))
+  )
     throw rejectDifference('other', node.position, `Casting ${formatPostgresType(from)} to ${to.name}`)
   return coerce(value, to, translation)
 }
 
 /** Returns an expression that the engine sorts as PostgreSQL sorts the value. */
-export function toSortable({ node, type }: Typed, { database }: Translation): Expression {
-  if (type.kind === 'text' && (type.collation === 'C' || (type.collation === undefined && database.sortsBytes)))
-    return postgres('TO_SORTABLE', node)
+export function toSortable({ node, type }: Typed, translation: Translation): Expression {
+  if (sortsAsPostgres(type, translation) && type.kind !== 'boolean')
+    return type.kind === 'text' ? postgres('TO_SORTABLE', node) : node
   if (type.kind === 'text' || type.kind === 'enum') throw rejectDifference('collation', undefined)
-  if (type.kind === 'boolean' || type.kind === 'opaque')
-    throw rejectDifference('other', undefined, `The order of ${formatPostgresType(type)} values`)
-  return node
+  throw rejectDifference('other', undefined, `The order of ${formatPostgresType(type)} values`)
+}
+
+export function sortsAsPostgres(type: PostgresType, { database }: Translation): boolean {
+  if (type.kind === 'text') return type.collation === 'C' || (type.collation === undefined && database.sortsBytes)
+  return type.kind !== 'enum' && type.kind !== 'opaque' && type.kind !== 'array'
+}
+
+/** Returns the expression of an ORDER BY. */
+export function toSortKey(given: Typed, translation: Translation): Expression {
+  const [value] = unify([given], translation, true) as [Typed]
+  return value.type.kind === 'boolean' ? value.node : toSortable(value, translation)
+}
+
+/** Returns the value that a key of ORDER BY stands for. Two rows tie exactly if they are equal in it. */
+export function valueOfSortKey(key: Expression): Expression {
+  return key.kind === 'call' && key.name === `${POSTGRES_PREFIX}TO_SORTABLE` ? key.arguments[0]! : key
 }
 
 export function fromSortable(node: Expression, type: PostgresType): Typed {
@@ -235,6 +326,8 @@ export function fromSortable(node: Expression, type: PostgresType): Typed {
 
 /** Throws unless two values of the type are equal exactly if the engine's values are. */
 export function requireEquality({ node, type }: Typed): Expression {
-  if (type.kind !== 'opaque') return node
-  throw rejectDifference('other', node.position, `Comparing or grouping ${type.name} values`)
+  const scalar = type.kind === 'array' ? type.element : type
+  // The values of a character(n) all have the same length.
+  if (scalar.kind !== 'opaque' || scalar.name.startsWith('character')) return node
+  throw rejectDifference('equality', node.position, `Comparing or grouping ${scalar.name} values`)
 }

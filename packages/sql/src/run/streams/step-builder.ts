@@ -30,6 +30,7 @@ import { buildDeduplicate } from './deduplicate.ts'
 import type { RowStream, RowTable } from './flow.ts'
 import { buildGather } from './gather.ts'
 import { buildJoin } from './join.ts'
+import { buildOneRow } from './one-row.ts'
 import { buildOver } from './over.ts'
 import { limitPreaggregation } from './preaggregate.ts'
 import { buildRank } from './rank.ts'
@@ -37,6 +38,7 @@ import { buildRegularJoin } from './regular-join.ts'
 import { splitBatches } from './row-batches.ts'
 import { buildSyncedTable } from './synced-table.ts'
 import { recordHistory } from './table-history.ts'
+import { buildTableWindow } from './table-window.ts'
 import { buildClose, buildFirstSeen, buildSort } from './timed-steps.ts'
 import { compileTranscoder } from './transcoder.ts'
 import { findNeededValues, findUnusedValues, readsTopic } from './unused-values.ts'
@@ -54,7 +56,9 @@ export class StepBuilder {
 
   /** A topology can have only one source node for each topic, even if the query reads it several times. */
   readonly #sources = new Map<string, RowStream>()
-  readonly #copies = new Map<string, RowTable>()
+  readonly #syncTopics = new Map<string, KStream<Uint8Array, Uint8Array | null>>()
+  /** The tables that are made from those topics, by the names of their steps. */
+  readonly #syncTables = new Map<string, RowTable>()
 
   /** `target` is set if the rows of the last step are written to its topic. */
   constructor(lastStep: Step, environment: RunEnvironment, target?: Source) {
@@ -138,7 +142,10 @@ export class StepBuilder {
       case 'retract':
         return buildRetract(step, this.stream(step.input), environment)
       case 'copy':
-        return this.#copy(step)
+      case 'oneRow':
+        return this.#fromSync(step)
+      case 'window':
+        return buildTableWindow(step, this.build(step.input) as RowTable, environment)
       case 'toChangelog':
         return buildChangelog(this.build(step.input) as RowTable)
       case 'union':
@@ -193,13 +200,19 @@ export class StepBuilder {
     return stream
   }
 
-  #copy(step: StepOf<'copy'>): RowTable {
+  #fromSync(step: StepOf<'copy' | 'oneRow'>): RowTable {
     const { topic, synced } = (step.input as StepOf<'source'>).source
-    const known = this.#copies.get(topic)
+    const known = this.#syncTables.get(step.name)
     if (known !== undefined) return known
-    const records = this.streams.stream(topic, { key: bytes(), value: bytes(), reset: 'earliest', tombstones: 'keep' })
-    const table = buildSyncedTable(step, { topic, synced: synced! }, records, this.#environment)
-    this.#copies.set(topic, table)
+    const records =
+      this.#syncTopics.get(topic) ??
+      this.streams.stream(topic, { key: bytes(), value: bytes(), reset: 'earliest', tombstones: 'keep' })
+    const table =
+      step.kind === 'copy'
+        ? buildSyncedTable(step, { topic, synced: synced! }, records, this.#environment)
+        : buildOneRow(step, records)
+    this.#syncTopics.set(topic, records)
+    this.#syncTables.set(step.name, table)
     return table
   }
 

@@ -7,7 +7,7 @@ import type { SyncedTable } from '../../catalog/live-view.ts'
 import { SqlDecimal } from '../../types/decimal.ts'
 import { type DecimalType, fitDecimal } from '../../types/decimal-math.ts'
 import { EvaluationError } from '../../types/evaluation-error.ts'
-import { isInfinite, parseIsoTime, timeOf } from '../../types/postgres-time.ts'
+import { clockOf, isInfinite, parseIsoTime, timeOf } from '../../types/postgres-time.ts'
 import { formatPostgresType, type PostgresType, parsePostgresType, storedTypeOf } from '../../types/postgres-type.ts'
 import { toBigintValue, type Value } from '../../types/value.ts'
 
@@ -21,7 +21,10 @@ export function findMisfit(table: SyncedTable, layout: TableLayout, schema: Conn
     const field = schema?.fields?.find((one) => one.name === name)
     if (field === undefined) return `its column ${name} was dropped or renamed`
     // The layout has no type for a varchar or an enum.
-    const declared = layout.types?.get(name) ?? (field.schema.name === 'io.debezium.data.Enum' ? 'enum' : 'text')
+    const { name: semantic } = field.schema.valueSchema ?? field.schema
+    const declared =
+      layout.types?.get(name) ??
+      `${semantic === 'io.debezium.data.Enum' ? 'enum' : 'text'}${field.schema.type === 'array' ? '[]' : ''}`
     if (!fits(type, parsePostgresType(declared), table.pinsIntegers))
       return `its column ${name} has become ${declared}, but the view was computed for another ${declared.startsWith(formatPostgresType(type)) ? 'size' : `type, ${formatPostgresType(type)}`}`
   }
@@ -31,6 +34,7 @@ export function findMisfit(table: SyncedTable, layout: TableLayout, schema: Conn
 }
 
 function fits(planned: PostgresType, now: PostgresType | undefined, pinsIntegers: boolean): boolean {
+  if (planned.kind === 'array' && now?.kind === 'array') return fits(planned.element, now.element, pinsIntegers)
   if (planned.kind === 'integer' && now?.kind === 'integer')
     // The sum of a bigint is a numeric.
     return planned.isWide ? now.isWide === true : !now.isWide || !pinsIntegers
@@ -54,6 +58,12 @@ export function compileColumn(type: PostgresType, schema: ConnectSchema): (value
         if (Number.isFinite(Number(value))) return Number(value) + 0
         throw new EvaluationError(`A view cannot hold the number ${Number(value)}.`)
       }
+    case 'array': {
+      const read = compileColumn(type.element, schema.valueSchema!)
+      return (values) => (values as readonly ConnectValue[]).map((value) => (value === null ? null : read(value)))
+    }
+    case 'time':
+      return (value) => clockOf(Number(value) * (schema.name === 'io.debezium.time.Time' ? 1000 : 1))
     case 'date':
       return (value) =>
         findInfinity(Number(value), INFINITY.days) ?? timeOf(BigInt(Number(value)) * 86_400_000_000n, 'date')

@@ -7,7 +7,7 @@ import { type ConnectSchema, type ConnectValue, Decimal, schemas } from '@ottla/
 import { bigintToBytes } from '@ottla/java-compat/decimal'
 import type { LiveView } from '../../catalog/live-view.ts'
 import type { SqlDecimal } from '../../types/decimal.ts'
-import { isInfinite, microsOf } from '../../types/postgres-time.ts'
+import { isInfinite, microsOf, microsOfClock } from '../../types/postgres-time.ts'
 import { formatPostgresType, type PostgresType } from '../../types/postgres-type.ts'
 import type { Row, Value } from '../../types/value.ts'
 import { INFINITY, NEGATIVE_INFINITY } from './synced-columns.ts'
@@ -137,6 +137,15 @@ function formOf(type: PostgresType): ColumnForm {
       }
     case 'timestamptz':
       return plain(schemas.string(named('time.ZonedTimestamp')), 'timestamp with time zone')
+    case 'time':
+      return { ...plain(schemas.int64(named('time.MicroTime')), 'time without time zone'), write: microsOfClock }
+    case 'array': {
+      const { schema, sql, write } = formOf(type.element)
+      return {
+        ...plain(schemas.array(schema, OPTIONAL), `${sql}[]`),
+        write: (values: Row) => values.map((value) => (value === null ? null : write(value as never))),
+      }
+    }
     case 'enum':
       return plain(schemas.string(OPTIONAL), 'text')
     default:

@@ -159,11 +159,15 @@ export class FlinkExpressions implements ExpressionForms {
     const operands = tokens.accept('*', ')') ? [] : tokens.listUntil(')', () => this.expression())
     const filter = tokens.accept('FILTER', '(', 'WHERE') ? this.#closed(this.expression()) : undefined
     const call = { ...callOf(name, ...operands), isDistinct, ...(filter && { filter }) }
-    if (!tokens.accept('OVER')) return call
-    if (tokens.isAt('(')) return { ...call, over: this.over() }
+    return tokens.accept('OVER') ? { ...call, over: this.overOrName() } : call
+  }
+
+  protected overOrName(): Over {
+    const tokens = this.#tokens
+    if (tokens.isAt('(')) return this.over()
     const over: Over = { partitionBy: [], orderBy: [], frame: { unit: 'RANGE' } }
     this.namedOvers.push({ name: tokens.name('the name of a window'), over })
-    return { ...call, over }
+    return over
   }
 
   #closed<T>(node: T): T {

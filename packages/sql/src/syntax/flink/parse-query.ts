@@ -50,16 +50,24 @@ export class FlinkQueryParser {
     const { position } = tokens
     const outer = this.#named
     if (tokens.accept('WITH')) tokens.list(() => this.#namedQuery())
-    const selects: [FlinkSelect, ...FlinkSelect[]] = [this.#select()]
+    const query = this.queryBody()
+    this.#named = outer
+    return { ...query, position }
+  }
+
+  /** Reads the part of a query that follows WITH. */
+  protected queryBody(): FlinkQuery {
+    const tokens = this.#tokens
+    const { position } = tokens
+    const selects: [FlinkSelect, ...FlinkSelect[]] = [this.select()]
     let distinctCount = 0
     while (tokens.accept('UNION')) {
       if (tokens.acceptOne('ALL', 'DISTINCT') !== 'ALL') distinctCount = selects.length + 1
-      selects.push(this.#select())
+      selects.push(this.select())
     }
-    this.#rejectStayingOut()
+    this.rejectStayingOut()
     const orderBy = this.#expressions.orderBy()
     const limit = tokens.accept('LIMIT') ? tokens.integer('a number of rows') : undefined
-    this.#named = outer
     return { position, selects, distinctCount, orderBy, limit }
   }
 
@@ -70,7 +78,7 @@ export class FlinkQueryParser {
     return parts.join('.').replace(/^(default_catalog\.)?default_database\./, '')
   }
 
-  #rejectStayingOut(): void {
+  protected rejectStayingOut(): void {
     for (const [word, [problem, hint]] of Object.entries(STAYING_OUT))
       if (this.#tokens.isAt(word)) throw unsupported(problem, this.#tokens.position, hint)
   }
@@ -93,19 +101,18 @@ export class FlinkQueryParser {
     return query
   }
 
-  #select(): FlinkSelect {
+  protected select(): FlinkSelect {
     const [tokens, expressions] = [this.#tokens, this.#expressions]
     const { position } = tokens
     if (tokens.isAt('(')) return selectAll({ kind: 'subquery', query: this.#subquery(), alias: undefined, position })
-    this.#rejectStayingOut()
+    this.rejectStayingOut()
     tokens.expect('SELECT')
     const outerOvers = expressions.namedOvers
     expressions.namedOvers = []
     const isDistinct = tokens.acceptOne('DISTINCT', 'ALL') === 'DISTINCT'
     const distinctOn = isDistinct ? expressions.distinctOn() : undefined
     const items = tokens.list(() => this.#item())
-    if (!tokens.accept('FROM')) tokens.fail('"," or FROM')
-    const from = this.#aliased(this.#relation())
+    const from = tokens.accept('FROM') ? this.#aliased(this.relation()) : this.withoutFrom()
     const joins: FlinkSelect['joins'][number][] = []
     for (let join = this.#join(); join !== undefined; join = this.#join()) joins.push(join)
     const where = tokens.accept('WHERE') ? expressions.expression() : undefined
@@ -114,6 +121,10 @@ export class FlinkQueryParser {
     this.#windowClause()
     expressions.namedOvers = outerOvers
     return { position, isDistinct, ...(distinctOn && { distinctOn }), items, from, joins, where, groupBy, having }
+  }
+
+  protected withoutFrom(): FlinkRelation {
+    return this.#tokens.fail('"," or FROM')
   }
 
   #groupBy(): Expression[] {
@@ -160,10 +171,10 @@ export class FlinkQueryParser {
     return { ...relation, alias, ...(this.#tokens.isAt('(') && { columnNames: this.#tokens.nameList() }) }
   }
 
-  #relation(): FlinkRelation {
+  protected relation(): FlinkRelation {
     const tokens = this.#tokens
     const { position } = tokens
-    this.#rejectStayingOut()
+    this.rejectStayingOut()
     if (tokens.isAt('(')) return { kind: 'subquery', query: this.#subquery(), alias: undefined, position }
     const isWrapped = tokens.accept('TABLE', '(')
     if (isWrapped || tokens.isAt('(', 1)) {
@@ -190,7 +201,7 @@ export class FlinkQueryParser {
     tokens.expect('(')
     skipName()
     tokens.accept('TABLE')
-    const input = this.#relation()
+    const input = this.relation()
     const partitionBy: Expression[] = []
     const isAtTime = () => tokens.isAt('DESCRIPTOR', 1) || tokens.isAt('=>', 2)
     if (type === 'SESSION' && tokens.accept('PARTITION', 'BY')) {
@@ -216,7 +227,7 @@ export class FlinkQueryParser {
   #join(): FlinkSelect['joins'][number] | undefined {
     const tokens = this.#tokens
     const { position } = tokens
-    this.#rejectStayingOut()
+    this.rejectStayingOut()
     const isCross = tokens.accept(',') || tokens.accept('CROSS', 'JOIN')
     const written = isCross ? undefined : tokens.acceptOne('INNER', 'LEFT', 'RIGHT', 'FULL')
     if (!isCross && written === undefined && !tokens.isAt('JOIN')) return undefined
@@ -233,7 +244,7 @@ export class FlinkQueryParser {
       if (!isCross) tokens.expect('ON', 'TRUE')
       return { ...unnest, isLeft: type === 'LEFT' }
     }
-    const named = this.#relation()
+    const named = this.relation()
     const asOf = tokens.accept('FOR', 'SYSTEM_TIME', 'AS', 'OF') ? this.#expressions.expression() : undefined
     const relation = this.#aliased(named)
     const using = !isCross && tokens.accept('USING') ? tokens.nameList() : []

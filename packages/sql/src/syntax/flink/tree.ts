@@ -11,7 +11,13 @@ export interface FlinkQuery {
   readonly distinctCount: number
   readonly orderBy: readonly Ordering[]
   readonly limit: number | undefined
+  /** Only the query of a live view has these. With an operator, it has two SELECTs. */
+  readonly offset?: number | undefined
+  readonly operator?: 'INTERSECT' | 'EXCEPT' | undefined
 }
+
+/** The name of the source of a live view's SELECT without FROM. No table can have it. */
+export const ONE_ROW = ''
 
 export interface FlinkSelect {
   readonly position: Position
@@ -36,7 +42,7 @@ interface Aliased {
 export type FlinkRelation = Aliased &
   (
     | { readonly kind: 'source'; readonly name: string; readonly options: readonly TableOption[] }
-    | { readonly kind: 'subquery'; readonly query: FlinkQuery }
+    | { readonly kind: 'subquery'; readonly query: FlinkQuery; readonly isLateral?: true }
     | { readonly kind: 'windows'; readonly input: FlinkRelation; readonly windows: Windows }
   )
 

@@ -3,54 +3,58 @@ import { type Position, SqlError } from '../../errors.ts'
 
 export const DIFFERENCES = {
   subquery: [
-    'A subquery in ON, ANY, ALL or ARRAY, or one in an expression with GROUP BY, HAVING, DISTINCT ON or UNION',
-    'Name it in WITH, and join that.',
+    'A subquery in ON, or one that is compared with an aggregate by IN, ANY or ALL',
+    'Compute the rest in a subquery of FROM, and use this one in the SELECT or WHERE around that.',
   ],
   correlation: [
-    'A subquery that uses the outer row other than in an equality of its WHERE',
-    'Join its tables in a subquery of FROM that groups by the primary key of the outer table, and LEFT JOIN that.',
+    'A column of the outer row in a UNION or a FROM of a subquery, or two subqueries deep',
+    'Select the columns that it is compared with, and compare them in the WHERE of the subquery that is directly in the outer query.',
   ],
-  severalRows: [
-    'A subquery for one value that may have several rows',
-    'Compare the whole primary key of its table. If the rows have the same value, select the MAX of it.',
+  arraySubquery: [
+    'ARRAY of a subquery with GROUP BY, LIMIT or UNION',
+    'Name the subquery in WITH, and select array_agg from that.',
   ],
-  subqueryIn: [
-    'NOT IN with a subquery, or IN with one outside the conditions of WHERE',
-    'If neither side can be null, write NOT EXISTS or EXISTS with an equality.',
+  row: [
+    'A row of several values',
+    'Compare each value by itself, and join the comparisons with AND. For IN with a subquery, write EXISTS.',
   ],
-  window: [
-    'A window function',
-    'For the first row of each group, use DISTINCT ON. Otherwise select its inputs, and apply it in a view of the target database.',
+  wholeRow: [
+    'A whole row outside count and the functions that build JSON, or one without a primary key that an outer join may lack',
+    'Name its columns.',
+  ],
+  frame: [
+    'A frame with GROUPS, EXCLUDE or an offset in RANGE, one that lacks the current row, or one that is unbounded only at its end',
+    'Write the whole window with ROWS, or compute the value in a subquery that compares its rows with the outer one.',
   ],
   unordered: [
-    'DISTINCT ON without a further column in ORDER BY',
-    'PostgreSQL then keeps any row. Add the columns that choose one.',
+    'Relying on the ORDER BY of a subquery in FROM',
+    'A view keeps no order. Repeat that ORDER BY in the aggregate, the window or the query that needs it.',
   ],
-  limit: ['LIMIT', 'Select all rows, and choose among them in a view of the target database.'],
+  recursion: [
+    'WITH RECURSIVE',
+    'If the depth has a bound, join the table once for each level, and combine the levels with UNION ALL.',
+  ],
+  fromFunction: [
+    'A function in FROM, such as unnest or generate_series',
+    'Store its rows in a table, and join that. To search an array, write x = ANY (array).',
+  ],
+  nestedJoin: [
+    'A join in parentheses, other than at the start of FROM',
+    'Write it as a subquery that selects the columns that are used.',
+  ],
   volatile: [
     'The current time, a random value or the session',
     'The result would change without any change of a row. Select the other columns, and apply it in a view of the target database.',
-  ],
-  wholeAggregate: [
-    'An aggregate without GROUP BY',
-    'It has a row even if its input has none. Group by some column, and combine the groups in a view of the target database.',
-  ],
-  collectingAggregate: [
-    'An aggregate that collects values, such as string_agg, array_agg or json_agg',
-    'Select the rows, and collect them in a view of the target database.',
-  ],
-  floatSum: [
-    'The sum or average of floating-point numbers',
-    'In PostgreSQL, it depends on the order of the rows. If an exact sum will do, cast the values, as in SUM(x::numeric(30, 10)).',
-  ],
-  freeDivision: [
-    'Dividing a quotient, or a numeric without a declared scale',
-    "PostgreSQL chooses the digits of a quotient by its operands' scales. Cast the operand to a scale that holds its values, as in x::numeric(30, 10).",
   ],
   collation: [
     'The order of strings in a collation other than C, or the order of an enum',
     'Select the rows, and order them in a view of the target database. If the order of their bytes will do, write x::text COLLATE "C".',
   ],
+  equality: [
+    'Comparing or grouping a type that is only passed on',
+    'Group by the primary key of its table, which lets you select it. If equal text will do, cast it to text.',
+  ],
+  padding: ['Mixing character(n) with another type of string', 'Cast it to text, which removes the spaces at its end.'],
   letterCase: [
     'Changing the case of letters in a collation with rules of its own',
     'Select the string, and change it in a view of the target database.',
@@ -72,4 +76,48 @@ export function rejectDifference(
     position,
     hint: DIFFERENCES[kind][1],
   })
+}
+
+/** The forms for which PostgreSQL can have several results, or none. `plan` warns of each. */
+export const CAVEATS = {
+  zeroDivisor: [
+    'If this divisor is zero, the whole query fails in PostgreSQL, but the view has a null.',
+    'NULLIF(x, 0) gives both a null.',
+  ],
+  severalRows: [
+    'If this subquery has several rows, the whole query fails in PostgreSQL, but the view has a null.',
+    'Comparing the whole primary key of its table rules that out.',
+  ],
+  ties: [
+    'If rows tie in this order, PostgreSQL takes them in any order, and the view may take another one.',
+    'End the ORDER BY with a key.',
+  ],
+  unorderedValues: [
+    'PostgreSQL takes these rows in any order, and the view may take another one.',
+    'Add an ORDER BY to the call.',
+  ],
+  distinctValues: [
+    "The view has PostgreSQL's distinct values, but may have them in another order.",
+    'For the same order in both, collect text, and write x COLLATE "C".',
+  ],
+  sourceView: [
+    'The live view has the current query of this view, and does not follow a change of it.',
+    'Run apply after such a change.',
+  ],
+  floatSum: [
+    "PostgreSQL rounds a sum of floats after each row, so its last digits depend on the rows' order. The view rounds the exact sum once.",
+    'For the same digits in both, cast the values, as in SUM(x::numeric(30, 10)).',
+  ],
+  freeDivision: [
+    'The view does not know the zeros at the end of a quotient, or of a numeric without a declared scale. If these are divided, PostgreSQL can have more digits than the view, which has at least 16.',
+    'For the same digits in both, cast the operand, as in x::numeric(30, 10).',
+  ],
+  zeros: [
+    'The view writes this numeric without zeros at its end, of which PostgreSQL can have some.',
+    'For the same text in both, round it, as in round(x, 2).',
+  ],
+} as const
+
+export function describeCaveat(kind: keyof typeof CAVEATS, position: Position | undefined): SqlError {
+  return new SqlError('unsupported', CAVEATS[kind][0], { position, hint: CAVEATS[kind][1] })
 }

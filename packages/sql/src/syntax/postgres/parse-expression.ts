@@ -1,4 +1,4 @@
-import { callOf, type Expression, type ExpressionOf, stringOf } from '../expression.ts'
+import { callOf, type Expression, type ExpressionOf, type Frame, type Over, stringOf } from '../expression.ts'
 import { FlinkExpressions } from '../flink/parse-expression.ts'
 import type { FlinkTokens } from '../flink/tokens.ts'
 import type { FlinkQuery } from '../flink/tree.ts'
@@ -8,14 +8,25 @@ import { rejectDifference } from './differences.ts'
 /** The token of `->`, which the shared grammar would take for the field of a struct. */
 export const JSON_ARROW = '->json'
 
-/** A call named `EXISTS`, `IN` with the left operand as its argument, or `SELECT` for one value. */
-export type Subquery = ExpressionOf<'call'> & { readonly query: FlinkQuery }
+export type Operator = '=' | '<>' | '<' | '<=' | '>' | '>='
+
+/** A call named `EXISTS`, `SELECT` for one value, `ARRAY`, or `ANY` with an operator and the left operand as its argument. */
+export type Subquery = ExpressionOf<'call'> & { readonly query: FlinkQuery; readonly operator?: Operator }
+
+const NEGATIONS: Readonly<Record<Operator, Operator>> = {
+  '=': '<>',
+  '<>': '=',
+  '<': '>=',
+  '<=': '>',
+  '>': '<=',
+  '>=': '<',
+}
 
 export const isSubquery = (node: Expression): node is Subquery => 'query' in node
 
 const VOLATILE = /^(CURRENT_(TIMESTAMP|DATE|TIME|USER|ROLE|SCHEMA)|LOCALTIME(STAMP)?|SESSION_USER)$/
 const OTHER_OPERATORS = ['~', '~*', '!~', '!~*', '#>', '#>>', '@>', '<@', '&&', '^', '?', '&', '|']
-const TYPED_LITERALS = ['DATE', 'TIMESTAMP', 'TIMESTAMPTZ', 'INTERVAL']
+const TYPED_LITERALS = ['DATE', 'TIMESTAMP', 'TIMESTAMPTZ', 'TIME', 'INTERVAL']
 
 const TYPE_ALIASES = new Map([
   ...['int', 'int4'].map((name) => [name, 'integer'] as const),
@@ -26,6 +37,7 @@ const TYPE_ALIASES = new Map([
   ['float4', 'real'],
   ['bool', 'boolean'],
   ['char', 'character'],
+  ['time', 'time without time zone'],
   ['timestamp', 'timestamp without time zone'],
   ['timestamptz', 'timestamp with time zone'],
 ])
@@ -58,8 +70,18 @@ export class PostgresExpressions extends FlinkExpressions {
     const not = (node: Expression): Expression => ({ kind: 'not', operand: node, position })
     if (tokens.accept('ISNULL')) return { kind: 'isNull', operand, position }
     if (tokens.accept('NOTNULL')) return not({ kind: 'isNull', operand, position })
-    if (tokens.isAt('NOT') && tokens.isAt('IN', 1) && this.#isAtQuery(2)) throw rejectDifference('subqueryIn', position)
-    if (this.#isAtQuery(1) && tokens.accept('IN')) return this.#subquery('IN', operand)
+    const isAny = (operator: Operator): Subquery => ({ ...this.#subquery('ANY', operand), operator })
+    if (this.#isAtQuery(2) && tokens.accept('NOT', 'IN')) return not(isAny('='))
+    if (this.#isAtQuery(1) && tokens.accept('IN')) return isAny('=')
+    const symbol = tokens.peek().value.replace('!=', '<>') as Operator
+    if (
+      this.#isAtQuery(2) &&
+      Object.hasOwn(NEGATIONS, symbol) &&
+      ['ANY', 'SOME', 'ALL'].some((word) => tokens.isAt(word, 1))
+    ) {
+      tokens.next()
+      return tokens.next().value === 'ALL' ? not(isAny(NEGATIONS[symbol])) : isAny(symbol)
+    }
     if (tokens.accept('=', 'ANY', '(')) return { ...callOf('ANY', operand, this.#closed(this.expression())), position }
     if (tokens.accept('<>', 'ALL', '(') || tokens.accept('!=', 'ALL', '('))
       return not({ ...callOf('ANY', operand, this.#closed(this.expression())), position })
@@ -90,6 +112,39 @@ export class PostgresExpressions extends FlinkExpressions {
     return this.#tokens.accept('ON', '(') ? this.#closed(this.#tokens.list(() => this.expression())) : undefined
   }
 
+  override over(): Over {
+    const tokens = this.#tokens
+    tokens.expect('(')
+    if (tokens.isAtName() && !['PARTITION', 'ROWS', 'RANGE', 'GROUPS'].some((word) => tokens.isAt(word)))
+      throw rejectDifference('frame', tokens.position, 'A window that extends another')
+    const partitionBy = tokens.accept('PARTITION', 'BY') ? this.keyList() : []
+    const orderBy = this.orderBy()
+    const { position } = tokens
+    const unit = tokens.acceptOne('ROWS', 'RANGE')
+    const frame = unit === undefined ? ({ unit: 'RANGE' } as const) : this.#frame(unit)
+    if (frame === undefined || !tokens.accept(')')) throw rejectDifference('frame', position)
+    return { partitionBy, orderBy, frame }
+  }
+
+  /** Returns undefined for a frame that a view does not have. */
+  #frame(unit: Frame['unit']): Frame | undefined {
+    const tokens = this.#tokens
+    const readBound = (side: string) => {
+      if (tokens.accept('CURRENT', 'ROW')) return 0
+      if (tokens.accept('UNBOUNDED', side)) return 'UNBOUNDED'
+      if (unit === 'RANGE' || !tokens.isAt(side, 1)) return undefined
+      const count = tokens.integer('a number of rows')
+      tokens.expect(side)
+      return count
+    }
+    const hasEnd = tokens.accept('BETWEEN')
+    const start = readBound('PRECEDING')
+    const following = !hasEnd ? 0 : tokens.accept('AND') ? readBound('FOLLOWING') : undefined
+    if (start === undefined || following === undefined) return undefined
+    if (start === 'UNBOUNDED') return { unit, following }
+    return unit === 'RANGE' || following === 'UNBOUNDED' ? undefined : { unit, preceding: start, following }
+  }
+
   protected override isNullFirst(isDescending: boolean): boolean {
     return isDescending
   }
@@ -98,6 +153,9 @@ export class PostgresExpressions extends FlinkExpressions {
     const tokens = this.#tokens
     const { position, kind, value } = tokens.peek()
     if (this.#isAtQuery(1) && tokens.accept('EXISTS')) return this.#subquery('EXISTS')
+    if (this.#isAtQuery(1) && tokens.accept('ARRAY')) return this.#subquery('ARRAY')
+    if ((tokens.isAtParenthesizedList() && !this.#isAtQuery(0)) || (tokens.isAt('ROW') && tokens.isAt('(', 1)))
+      throw rejectDifference('row', position)
     if (this.#isAtQuery(0)) return this.#subquery('SELECT')
     if (kind === 'word' && ['EXISTS', 'SELECT', 'WITH'].includes(value)) throw rejectDifference('subquery', position)
     if (kind === 'word' && VOLATILE.test(value)) throw rejectDifference('volatile', position, value)
@@ -116,7 +174,7 @@ export class PostgresExpressions extends FlinkExpressions {
     const isName = tokens.isAtName() || (tokens.isAt('(', 1) && (tokens.isAt('LEFT') || tokens.isAt('RIGHT')))
     if (!isName || (tokens.isAt('ARRAY') && tokens.isAt('[', 1))) return undefined
     const parts = [tokens.anyName('a column')]
-    while (tokens.accept('.')) parts.push(tokens.anyName('a column name'))
+    while (tokens.accept('.')) parts.push(tokens.acceptOne('*') ?? tokens.anyName('a column name'))
     if (tokens.accept('('))
       return this.#call(
         parts
@@ -140,18 +198,19 @@ export class PostgresExpressions extends FlinkExpressions {
 
   #call(name: string): Expression {
     const tokens = this.#tokens
-    const { position } = tokens
-    if (/_agg$/.test(name)) throw rejectDifference('collectingAggregate', position, `The aggregate ${name}`)
     const isDistinct = tokens.acceptOne('DISTINCT', 'ALL') === 'DISTINCT'
-    const call = this.#keywordCall(name) ?? callOf(name, ...this.#arguments())
-    const filter = tokens.accept('FILTER', '(', 'WHERE') ? this.#closed(this.expression()) : undefined
-    if (tokens.isAt('OVER')) throw rejectDifference('window', position, `${name}(...) OVER`)
-    if (tokens.isAt('WITHIN')) throw rejectDifference('collectingAggregate', position, `The aggregate ${name}`)
-    return { ...call, isDistinct, ...(filter && { filter }) }
+    let call = this.#keywordCall(name)
+    if (call === undefined) {
+      const operands = tokens.accept('*') || tokens.isAt(')') ? [] : tokens.list(() => this.expression())
+      call = this.#closed({ ...callOf(name, ...operands), orderBy: this.orderBy() })
+    }
+    if (tokens.accept('WITHIN', 'GROUP', '(')) call = this.#closed({ ...call, orderBy: this.orderBy() })
+    if (tokens.accept('FILTER', '(', 'WHERE')) call = { ...call, filter: this.#closed(this.expression()) }
+    return { ...call, isDistinct, ...(tokens.accept('OVER') && { over: this.overOrName() }) }
   }
 
   #arguments(): Expression[] {
-    return this.#tokens.accept('*', ')') ? [] : this.#tokens.listUntil(')', () => this.expression())
+    return this.#tokens.listUntil(')', () => this.expression())
   }
 
   #keywordCall(name: string): ReturnType<typeof callOf> | undefined {

@@ -1,0 +1,45 @@
+/** Builds the parts of the engine's query. Its relations have the columns `c0`, `c1` and so on. */
+import type { Position } from '../../errors.ts'
+import type { Expression } from '../../syntax/expression.ts'
+import { selectAll } from '../../syntax/flink/parse-query.ts'
+import type { FlinkJoin, FlinkRelation, FlinkSelect } from '../../syntax/flink/tree.ts'
+import { queryOf } from '../../syntax/postgres/parse-query.ts'
+import type { JoinType } from '../../syntax/query.ts'
+import { allOf } from '../flink/rows.ts'
+import { columnName } from './scope.ts'
+import { TRUE } from './typed.ts'
+
+/** A SELECT without its list. */
+export type Clauses = Omit<FlinkSelect, 'items' | 'joins'> & { readonly joins: readonly FlinkJoin[] }
+
+export function columnOf(source: string, index: number, position?: Position): Expression {
+  return { kind: 'column', source, name: columnName(index), position }
+}
+
+export function selectOf(clauses: Clauses, values: readonly Expression[]): FlinkSelect {
+  const { position } = clauses
+  return {
+    ...clauses,
+    items: values.map((expression, index) => ({ kind: 'expression', expression, alias: columnName(index), position })),
+  }
+}
+
+export function relationOf(clauses: Clauses, values: readonly Expression[], alias: string): FlinkRelation {
+  return { kind: 'subquery', query: queryOf(selectOf(clauses, values)), alias, position: clauses.position }
+}
+
+export function clausesOver(from: FlinkRelation, others?: Partial<Clauses>): Clauses {
+  return { ...selectAll(from), joins: [], ...others }
+}
+
+export function joinOf(type: JoinType, relation: FlinkRelation, conditions: readonly Expression[]): FlinkJoin {
+  return {
+    kind: 'join',
+    type,
+    relation,
+    on: allOf(conditions) ?? TRUE,
+    using: [],
+    asOf: undefined,
+    position: relation.position,
+  }
+}
