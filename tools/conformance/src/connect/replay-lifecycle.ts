@@ -24,12 +24,23 @@ const settings = {
   'status.storage.partitions': '1',
 }
 
+const withoutLastFlush = {
+  reason: 'a task whose put has failed for good is not flushed, because it may have lost records that it had accepted',
+  adjust: (calls: string[]) => {
+    const failedAt = calls.findIndex((call) => call.includes('.put throws'))
+    return calls.filter((call, at) => at < failedAt || !/\.(preCommit|flush) /.test(call))
+  },
+}
+
 /** Intentional differences, each with an adjustment of the recorded calls. */
 const intended: Readonly<Record<string, { reason: string; adjust: (calls: string[]) => string[] }>> = {
   'src-flaky-forever': {
     reason: 'a record whose retries a stop interrupts gets no commitRecord, so that its source keeps it',
     adjust: (calls) => calls.filter((call) => !call.includes('commitRecord')),
   },
+  'snk-put-fatal': withoutLastFlush,
+  'snk-put-error': withoutLastFlush,
+  'snk-put-tolerated': withoutLastFlush,
   'src-too-many-tasks': {
     reason: 'a connector that fails after its start is stopped',
     adjust: (calls) => [...calls, 'connector.stop'],
