@@ -1,3 +1,4 @@
+import { withDetails, withRemedy } from '@ottla/connect/internal/error-text'
 import { classifyFailure } from '@ottla/platform'
 import type { Client, ClientConfig, QueryArrayResult } from 'pg'
 import type { ConnectionOptions, SqlValue } from '../sql/database.ts'
@@ -145,12 +146,13 @@ export function postgresError(cause: unknown, prefix = ''): SqlError {
   const { severity, code, detail, hint, where } = cause as DriverError
   // Omit the detail of NOT NULL and CHECK violations. Its "Failing row contains ..." text would copy the whole row into
   // logs and statuses.
-  const more = [code === '23502' || code === '23514' ? undefined : detail, hint].filter(Boolean).join(' ')
+  const details = code === '23502' || code === '23514' ? undefined : detail
+  const message = withDetails(`${prefix}${messageOf(cause)}`, details)
   const parameter = /\$(\d+)/.exec(code?.startsWith('22') ? (where ?? '') : '')?.[1]
   // This has the code of a check constraint, although the row is valid.
   const lacksPartition = (cause as { routine?: string }).routine === 'ExecFindPartition'
   const failureClass = severity === undefined ? 'outage' : classifyFailure(cause)
-  return new SqlError(`${prefix}${messageOf(cause)}${more && ` (${more})`}`, {
+  return new SqlError(hint ? withRemedy(message, hint.replace(/\.$/, '')) : message, {
     failureClass,
     kind: failureClass === 'outage' ? 'transient' : lacksPartition ? 'other' : kindOf(code ?? ''),
     code,

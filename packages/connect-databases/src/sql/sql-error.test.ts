@@ -36,8 +36,8 @@ it("passes outages and rejected logins to the worker with a capture's retry sett
 })
 
 it.each([
-  [{ code: '23503' }, { kind: 'reference', message: 'p: m (d h)', valueIndex: undefined }],
-  [{ code: '23502' }, { kind: 'row', message: 'p: m (h)' }],
+  [{ code: '23503' }, { kind: 'reference', message: 'p: m. h. Details: d', valueIndex: undefined }],
+  [{ code: '23502' }, { kind: 'row', message: 'p: m. h' }],
   [
     { code: '23514', hint: undefined },
     { kind: 'row', message: 'p: m' },

@@ -1,4 +1,5 @@
 import { ConnectError, type FailureOptions, RetriableError } from '@ottla/connect'
+import { withRemedy } from '@ottla/connect/internal/error-text'
 
 /**
  * How a caller should handle a database failure:
@@ -58,8 +59,8 @@ export function withRetrySettings(cause: unknown, retry: Pick<FailureOptions, 'r
 export function explainFailure(action: string, advice?: string): (error: unknown) => never {
   return (error) => {
     if (!(error instanceof SqlError) || error.kind === 'transient') throw error
-    const message = `${action}: ${error.message}${advice === undefined ? '' : `. ${advice}`}`
-    throw error.reword(message)
+    const message = `${action}: ${error.message}`
+    throw error.reword(advice === undefined ? message : withRemedy(message, advice))
   }
 }
 

@@ -1,10 +1,12 @@
 /** Decides whether and when a failed call is repeated, and whether and when a failed connector or task is restarted. */
+
 import { ClientError, isRetriableError } from '@ottla/client'
 import { ConnectError, DataError, type FailureOptions, RetriableError } from '@ottla/connect-data'
 import { AssertionError, backoffAfter, classifyFailure, type FailureClass, messageOf } from '@ottla/platform'
 import { findRetryAfterMs, isBadRecord } from '@ottla/platform/internal/failure-details'
 import { KafkaError } from '@ottla/protocol'
 import type { Properties } from '../config/config-def.ts'
+import { withRemedy } from '../error-text.ts'
 import { taskDefaults, withDefaults } from '../settings/defaults.ts'
 
 const OUTAGE_BACKOFF = { backoffMs: 100, backoffMaxMs: 10_000 }
@@ -114,7 +116,10 @@ export class OutagePolicy {
     const failure = diagnose(error)
     const limit = findExceededLimit(failure, failureCount)
     if (limit !== undefined && !this.outlasts(limit.setting))
-      throw finalError(`${error.message}. The task has used all retries that ${limit.setting} allows`, error.cause)
+      throw finalError(
+        withRemedy(error.message, `The task has used all retries that ${limit.setting} allows`),
+        error.cause,
+      )
     // A restart reads the password from its config provider again.
     if (limit !== undefined && failure.kind === 'login') throw error
     return delayAfter({ ...failure, retryDelayMs: askedMs ?? failure.retryDelayMs }, failureCount)

@@ -15,6 +15,7 @@ import { type Action, formatAction, ignoresKey, indexOf, planAction, writesStrea
 import { findMissingMapping, findTruncatedField } from './mapping.ts'
 import { findMovedKeys } from './moved-keys.ts'
 import { type BulkItem, type Index, isRetriable, SearchClient } from './search-client.ts'
+import { explainServerError } from './server-errors.ts'
 import type { ElasticsearchSettings } from './settings.ts'
 
 const POLICIES = { FAIL: 'report', REPORT: 'report', WARN: 'warn', IGNORE: 'ignore' } as const
@@ -118,7 +119,7 @@ class ElasticsearchTask implements SinkTask {
         if (isRejected(item, record)) await this.#rejected(record, item)
         else if (item.status === 409 && conflictBehavior !== 'IGNORE')
           await this.#core.reject(record, {
-            error: new DataError(reasonOf(item)),
+            error: new DataError(explainServerError(item)),
             onBadRecord: POLICIES[conflictBehavior],
           })
         this.#core.settle(record)
@@ -126,15 +127,19 @@ class ElasticsearchTask implements SinkTask {
       if (retryAt !== 0) attempt = 0
       const failed = items[retryAt]
       if (failed !== undefined)
-        await this.#client.backOff(attempt, recordError(rest[retryAt]!.record, reasonOf(failed)).message, failed.status)
+        await this.#client.backOff(
+          attempt,
+          recordError(rest[retryAt]!.record, explainServerError(failed)).message,
+          failed.status,
+        )
       rest = [...moved.values(), ...rest.slice(done.length)]
     }
   }
 
   #rejected(record: SinkRecord, item: BulkItem): Promise<void> {
     const error = isFaultOfIndex(item)
-      ? new TableMismatchError(`${reasonOf(item)}. Fix the index, and restart the task`)
-      : new DataError(reasonOf(item))
+      ? new TableMismatchError(explainServerError(item, item.error?.reason, 'Fix the index'))
+      : new DataError(explainServerError(item))
     return this.#core.reject(record, {
       error,
       onBadRecord: POLICIES[this.#settings['behavior.on.malformed.documents']],
@@ -161,8 +166,4 @@ function isFaultOfIndex({ status, error }: BulkItem): boolean {
     /index_closed|invalid_index_name|^validation|routing_missing/.test(error!.type) ||
     /Limit of total fields|no write index|pipeline with id|op_type|shards open/.test(JSON.stringify(error))
   )
-}
-
-function reasonOf({ status, error }: BulkItem): string {
-  return `the server answered ${status} ${error?.type}: ${error?.reason}`
 }

@@ -167,7 +167,7 @@ describe('with scripted responses', () => {
     await task.put(documents('a', 'b', 'c', 'd'))
     expect(ids()).toEqual(['abc', 'abc', 'bc', 'd'])
     expect(errors).toEqual([
-      'the record at orders-0, offset 0 cannot be written: the server answered 400 some_exception: why',
+      'the record at orders-0, offset 0 cannot be written: the server answered 400 some_exception. Details: why',
     ])
   })
 
@@ -197,8 +197,14 @@ describe('with scripted responses', () => {
 
   test.each<[(number | number[])[], string]>([
     [[[429], [429]], 'after 1 of max.retries'],
-    [[401], '401 Unauthorized'],
-    [[[403]], 'offset 0 cannot be written: the server answered 403'],
+    [
+      [401],
+      'answered 401. Check connection.username and connection.password, or connection.api.key. Details: "<html>"',
+    ],
+    [
+      [[403]],
+      "offset 0 cannot be written: the server answered 403 some_exception. Give the connector's user the permissions to create and write the index. Details: why",
+    ],
     [[200], 'did not return an Elasticsearch response'],
   ])('fails on %j, even if malformed documents are ignored', async (answers, message) => {
     const task = await start((await scripted(...answers)).url, {

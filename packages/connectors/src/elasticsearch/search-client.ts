@@ -1,9 +1,11 @@
 import { gzipSync } from 'node:zlib'
 import { ConnectError, type SinkContext } from '@ottla/connect'
+import { withDetails, withRemedy } from '@ottla/connect/internal/error-text'
 import { backoffAfter } from '@ottla/platform'
-import { basicAuthorization, type HttpResponse, responseText } from '../http/http-client.ts'
+import { basicAuthorization, bodyText, type HttpResponse, responseText } from '../http/http-client.ts'
 import { RetryingClient, type RetryingClientOptions } from '../http/retrying-client.ts'
 import type { Mapping } from './mapping.ts'
+import { explainServerError, type ServerError } from './server-errors.ts'
 import type { ElasticsearchSettings } from './settings.ts'
 
 export type Index = {
@@ -45,7 +47,8 @@ export class SearchClient {
       isOutage: () => true,
       pauseMs: (attempt) =>
         backoffAfter(attempt + 1, { backoffMs: settings['retry.backoff.ms'], backoffMaxMs: BACKOFF_MAX_MS }),
-      exhaustedText: (reason) => `${reason} (after ${settings['max.retries']} of max.retries)`,
+      exhaustedText: (reason) => withRemedy(reason, `That was after ${settings['max.retries']} of max.retries`),
+      explain: explainResponse,
     }
     return new SearchClient(await RetryingClient.open(options, context), settings, context.taskId)
   }
@@ -101,7 +104,12 @@ export class SearchClient {
     )
     const items = parseBody<{ items?: object[] }>(response)?.items
     if (items?.length === actions.length) return items.map((item) => readItem(Object.values(item)[0]))
-    throw new ConnectError(`connection.url did not return an Elasticsearch response: ${responseText(response)}`)
+    throw new ConnectError(
+      withDetails(
+        'connection.url did not return an Elasticsearch response. Check its host, port and path',
+        responseText(response),
+      ),
+    )
   }
 
   /** Waits before a retry, or throws if no retries are left. */
@@ -145,6 +153,11 @@ function readItem(item: BulkItem & { readonly failure_store?: string }): BulkIte
   if (item.failure_store !== 'used') return item
   const reason = "the document was not indexed. The data stream's failure store has it, with the cause"
   return { status: 400, error: { type: 'failure_store', reason } }
+}
+
+function explainResponse(response: HttpResponse): string {
+  const error = parseBody<ServerError | null>(response)?.error
+  return explainServerError({ status: response.status, error }, bodyText(response))
 }
 
 function isForbidden({ status }: HttpResponse): boolean {

@@ -102,8 +102,13 @@ export function requestText({ method, url }: HttpRequest): string {
   return `${method} ${url.origin}${url.pathname}`
 }
 
-export function responseText({ status, reason, body }: HttpResponse): string {
-  return `${status} ${reason}${body.length === 0 ? '' : `: ${JSON.stringify(body.toString('utf8', 0, SHOWN_BYTES_MAX))}`}`
+export function responseText(response: HttpResponse): string {
+  return [`${response.status} ${response.reason}`, bodyText(response) ?? []].flat().join(': ')
+}
+
+/** Returns the start of a response's body, in quotes. */
+export function bodyText({ body }: HttpResponse): string | undefined {
+  return body.length === 0 ? undefined : JSON.stringify(body.toString('utf8', 0, SHOWN_BYTES_MAX))
 }
 
 export function basicAuthorization(user: string, password = ''): string {

@@ -39,6 +39,8 @@ export interface RetryingClientOptions {
   readonly pauseMs: (attempt: number) => number
   /** Whether a status, or the lack of a response, means an outage. Unless `max.retries` is set, the worker takes that over. */
   readonly isOutage: (status: number | undefined) => boolean
+  /** Describes a response that reports a failure. Defaults to its status and the start of its body. */
+  readonly explain?: (response: HttpResponse) => string
   /** Builds the error message when the retries are exhausted. Defaults to the reason of the last failure. */
   readonly exhaustedText?: (reason: string) => string
 }
@@ -93,7 +95,7 @@ export class RetryingClient {
       const outcome = await send(request).catch((error: unknown) => error as Error)
       const response = outcome instanceof Error ? undefined : outcome
       if (response !== undefined && (isSuccess(response) || isExpected?.(response))) return response
-      const reason = `${requestText(request)} failed: ${response === undefined ? messageOf(outcome) : responseText(response)}`
+      const reason = `${requestText(request)} failed: ${response === undefined ? messageOf(outcome) : (this.#options.explain ?? responseText)(response)}`
       const isRetriable =
         response === undefined ? !(outcome instanceof ConnectError) : this.#options.isRetried(response.status)
       const { headers, status } = (outcome instanceof PrerequisiteError ? outcome.response : response) ?? {}

@@ -314,7 +314,7 @@ export class LiveTable {
         (code === '0A000' && /depends on|references/.test(message)) ||
         /error in (index|view|trigger)/.test(message)
       // PostgreSQL's hint would have the user drop the table.
-      const reason = message.replace(/ Use (DROP|TRUNCATE) \.\.\. CASCADE[^)]*/, '')
+      const reason = message.replace(/\. (Truncate table .*?, or u|U)se (DROP|TRUNCATE) \.\.\. CASCADE[^.]*/, '')
       throw isInUse ? new TableBlockedError(reason, { isBrief: false }) : error
     }
   }

@@ -36,6 +36,7 @@ export const debeziumSink = defineSink({
       ...eventUnwrapper(settings, context),
       merges: seesWholeReads(given.properties),
       retriesSetting: 'flush.max.retries',
+      evolution: 'schema.evolution=basic',
       columnFor: (schema, isKey, dialect) =>
         chooseColumn(schema, { isKey, dialect, postgisSchema: settings['dialect.postgres.postgis.schema'] }),
     })

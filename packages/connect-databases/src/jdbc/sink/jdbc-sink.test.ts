@@ -289,7 +289,7 @@ function sinkTests(kind: DatabaseKind): void {
       ...recordsOf('grows', wider, [{ id: 2, note: 'b', count: 5 }]),
     ]
     await expect((await start()).put(records)).rejects.toThrow(
-      /grows-2, offset 0 .* no column for note, count, and auto.evolve is false/,
+      /grows-2, offset 0 .* no column for note, count. Alter the table, or set auto.evolve=true/,
     )
     await (await start({ 'auto.evolve': 'true' })).put(records)
     expect(await database.sql('SELECT * FROM grows ORDER BY id')).toEqual(["1|a|it's \\|NULL", '2|NULL|b|5'])
@@ -349,7 +349,7 @@ function sinkTests(kind: DatabaseKind): void {
       /column inner: .*Flatten/,
     )
     await rejection(recordsOf('t', item, [{ id: 1 }]), await start({ 'auto.create': 'false' })).toThrow(
-      't does not exist, and auto.create is false',
+      't does not exist. Create it, or set auto.create=true',
     )
     await rejection(
       recordsOf('t', item, [{ id: 1 }]),

@@ -8,7 +8,8 @@ import {
 } from '@ottla/connect'
 import { lossIn, placeholderBytes, placeholderTest, readRenames } from '@ottla/connect/formats'
 import { TableMismatchError } from '@ottla/connect/internal/changes'
-import { pushAll } from '@ottla/platform'
+import { withDetails, withRemedy } from '@ottla/connect/internal/error-text'
+import { pushAll, shorten } from '@ottla/platform'
 import {
   type Column,
   type ColumnType,
@@ -61,6 +62,7 @@ type CellReader = (record: SinkRecord) => SqlValue
 
 /** The number of plans that are cached for different sets of unchanged columns. */
 const VARIANTS_MAX = 64
+const NAMES_LENGTH_MAX = 200
 
 /**
  * Creates a `RowPlan`, which describes how records are written to a table. The table is created or altered first, if
@@ -253,10 +255,15 @@ export class RowPlanner {
           ? this.createTable(table, fields)
           : (this.#renameColumn(table, existing, missing, renames) ?? this.#addColumn(table, missing))
       if (failures.has(sql)) throw failures.get(sql)
-      failures.set(sql, new TableMismatchError(`the column ${missing[0]!.name} is still missing after: ${sql}`))
+      const remedy = `Fix that, or ${existing === undefined ? 'create' : 'alter'} the table ${qualifiedName(table)} yourself`
+      const explain = (cause: string) => withDetails(withRemedy(cause, remedy), sql)
+      failures.set(
+        sql,
+        new TableMismatchError(explain(`the column ${missing[0]!.name} is still missing after the sink has added it`)),
+      )
       await connection.write([{ sql }]).catch((error: unknown) => {
         if (isTransient(error)) throw error
-        failures.set(sql, new SqlError(`${(error as Error).message}, in: ${sql}`, { kind: 'other' }))
+        failures.set(sql, new SqlError(explain((error as Error).message), { kind: 'other' }))
       })
     }
   }
@@ -284,7 +291,9 @@ export class RowPlanner {
     typeOf?: (field: RecordField) => string | undefined,
   ): string {
     if (!this.#settings['auto.create'])
-      throw new TableMismatchError(`the table ${qualifiedName(table)} does not exist, and auto.create is false`)
+      throw new TableMismatchError(
+        `the table ${qualifiedName(table)} does not exist. Create it, or set ${this.#variant.evolution ?? 'auto.create=true'}`,
+      )
     const parts = fields.map((field) => this.#definition(field, field.isKey || !field.schema.optional, typeOf?.(field)))
     const keys = fields.filter(({ isKey }) => isKey).map(({ name }) => this.#quoted(name))
     if (keys.length > 0) parts.push(`PRIMARY KEY (${keys.join(', ')})`)
@@ -312,10 +321,15 @@ export class RowPlanner {
    * value for it.
    */
   #addColumn(table: TableName, missing: readonly RecordField[]): string {
-    const problem = `the table has no column for ${missing.map(({ name }) => name).join(', ')}`
+    const problem = `the table has no column for ${shorten(missing.map(({ name }) => name).join(', '), NAMES_LENGTH_MAX)}`
     if (missing.some(({ isKey }) => isKey))
-      throw new TableMismatchError(`${problem}, and a column of the primary key cannot be added`)
-    if (!this.#settings['auto.evolve']) throw new TableMismatchError(`${problem}, and auto.evolve is false`)
+      throw new TableMismatchError(
+        `${problem}, and a column of the primary key cannot be added. Change the table's key, or drop the table`,
+      )
+    if (!this.#settings['auto.evolve'])
+      throw new TableMismatchError(
+        `${problem}. Alter the table, or set ${this.#variant.evolution ?? 'auto.evolve=true'}`,
+      )
     return `ALTER TABLE ${quoteTable(this.#database.dialect, table)} ADD ${this.#definition(missing[0]!, false)}`
   }
 

@@ -61,7 +61,7 @@ function start(changes: object, columns?: Column[]) {
 it.each<[object, SinkRecord, string | RegExp]>([
   [{}, rowOf({}, { a: { ...string, default: 'd' } }), "(A) VALUES ('d')"],
   [{ 'replace.null.with.default': false }, rowOf({}, { a: { ...string, default: 'd' } }), '(A) VALUES (NULL)'],
-  [{}, rowOf({}, { a: string, A: string }), /no column for a, and auto.evolve is false/],
+  [{}, rowOf({}, { a: string, A: string }), /no column for a. Alter the table, or set auto.evolve=true/],
   [{}, rowOf({}, { Id: int, ID: int }), /no column for ID/],
   [{ 'missing.field.mode': 'null' }, rowOf({ id: 1 }, { id: int }), '(id,A,b) VALUES (1,NULL,NULL)'],
   [{ 'missing.field.mode': 'null', 'fields.whitelist': ['id', 'b'] }, rowOf({ id: 1 }), '(id,b) VALUES (1,NULL)'],
@@ -111,6 +111,21 @@ it.each([
     'id is still missing',
   )
   expect(sent).toEqual([`CREATE TABLE t (id INT NOT NULL, a ${definition}, PRIMARY KEY (id))`])
+})
+
+it('puts the cause and the remedy before the statement that has failed', async () => {
+  const { task, connection } = start({ 'auto.create': true, 'max.retries': 0 })
+  connection.write.mockRejectedValue(new SqlError('CREATE command denied', { kind: 'other' }))
+  await expect(task.put([rowOf({ id: 1 })])).rejects.toThrow(
+    /^CREATE command denied. Fix that, or create the table t yourself. .*Details: CREATE TABLE .*\)$/,
+  )
+})
+
+it("names the setting of Debezium's sink that creates a missing table", async () => {
+  start({})
+  const properties = { 'connection.url': 'jdbc:mysql:shop' }
+  const task = await debeziumSink.startTask(properties, sinkContext({ properties }))
+  await expect(task.put([rowOf({ id: 1 })])).rejects.toThrow('Create it, or set schema.evolution=basic')
 })
 
 it('describes a table once for equal schemas and again after a rebalance, and groups rows by table', async () => {

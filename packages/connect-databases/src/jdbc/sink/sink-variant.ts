@@ -16,6 +16,8 @@ export interface NewColumn {
 export interface SinkVariant extends Pick<CopyWriter, 'isEvent' | 'skips'> {
   /** The name under which the user sets `max.retries`. */
   readonly retriesSetting?: string
+  /** The setting and the value with which the user allows new tables and columns. */
+  readonly evolution?: string
   /** Whether a record that cannot be written stops only its table. */
   readonly stopsTables?: boolean
   readonly truncates?: boolean
