@@ -153,7 +153,8 @@ export class KafkaStreams extends Queryable {
     const server =
       http && (await (await import('../rest/query-server.ts')).QueryServer.start(this, toServerOptions(http)))
     const close = () => void this.close()
-    for (const signal of closeOn) process.once(signal, close)
+    // Under `npm start`, a signal arrives twice, and the second must not end the process in the middle of the close.
+    for (const signal of closeOn) process.on(signal, close)
     try {
       if (!this.#lifecycle.isClosing) await this.start()
       this.#running?.watchBrokers()

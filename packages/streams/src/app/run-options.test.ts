@@ -63,7 +63,10 @@ it('serves its probes while it waits for the brokers, and closes at a signal', {
   expect(await get('/live')).toBe('200 live\n')
   expect(await get('/ready')).toMatch(/^503 not ready: waiting for the brokers/)
   expect(await get('/metrics')).toContain('ottla_work_status{kind="streams",name="app",state="waiting"} 1')
+  const listenerCount = process.listenerCount('SIGUSR2')
   process.emit('SIGUSR2')
+  // Under npm start, the signal arrives twice. Without a listener, the second one would end the process.
+  expect(process.listenerCount('SIGUSR2')).toBe(listenerCount)
   await running
   await expect(get('/live')).rejects.toThrow()
 })
