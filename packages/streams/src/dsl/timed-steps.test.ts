@@ -74,6 +74,8 @@ describe('deduplicate', () => {
 
   it('fails at a record without a key or an id', async () => {
     await expect(drive(unique).write(null, 'x', 0)).rejects.toThrow('call selectKey before it')
+    const rekeyed = drive((input) => unique(input.selectKey(() => null as never, { key: string() })))
+    await expect(rekeyed.write('a', 'x', 0)).rejects.toThrow('call selectKey before it')
     const withoutId = (input: Stream) => input.deduplicate(() => undefined as never, { within: 1, store: 'seen' })
     await expect(drive(withoutId).write('a', 'x', 0)).rejects.toThrow('must be a string or a number, not undefined')
   })

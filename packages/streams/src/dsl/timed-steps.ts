@@ -168,7 +168,11 @@ function prepare<K, V>(
   if (typeof options?.store !== 'string') throw new StreamsError('topology', `${method} needs the option store`)
   rejectUnknown(method, options, ['store', 'key', 'value', 'isInMemory', ...own])
   const { key = stream.key, value = stream.value } = options
-  return partitionedByKey({ ...stream, key, value }, checkName(options.store))
+  const store = checkName(options.store)
+  // A repartition would drop a record without a key before the step could reject it.
+  const check = () => operator<K, V, K, V>((context) => (record) => context.forward(requireKey(method, record)))
+  const checked = stream.isRekeyed ? append(stream, `${store}-keyed`, check) : stream
+  return partitionedByKey({ ...checked, key, value }, store)
 }
 
 function append<K, V, V2>(
