@@ -1,4 +1,4 @@
-defaults: safe-v1
+defaults: safe-v2
 topics:
   events: { partitions: 3, config: { retention.ms: 90d } }
   events-dead: { partitions: 1, config: { retention.ms: 90d } }

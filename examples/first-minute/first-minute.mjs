@@ -2,7 +2,7 @@
 //   node examples/first-minute/first-minute.mjs [host:port]
 import { connect, keyAsString, succeeded, valueAsString } from '@ottla/client'
 
-const client = await connect({ bootstrapServers: process.argv[2] ?? '127.0.0.1:9092', defaults: 'safe-v1' })
+const client = await connect({ bootstrapServers: process.argv[2] ?? '127.0.0.1:9092', defaults: 'safe-v2' })
 const topic = `first-minute-${Date.now()}`
 
 succeeded(await client.admin.topics.create([{ name: topic, partitions: 2 }]))

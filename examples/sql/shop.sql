@@ -5,7 +5,7 @@ CREATE STREAM orders (id BIGINT, customer STRING, total DECIMAL(18, 2), placed T
 CREATE TABLE customers (id STRING PRIMARY KEY, country STRING)
   WITH (KAFKA_TOPIC='customers', VALUE_FORMAT='JSON', PARTITIONS=4);
 
-SET 'defaults'='safe-v1';
+SET 'defaults'='safe-v2';
 
 -- The shop may send an order twice. The first copy passes, and gets the customer's country.
 CREATE STREAM accepted_orders AS

@@ -1,4 +1,4 @@
-SET 'defaults'='safe-v1';
+SET 'defaults'='safe-v2';
 
 CREATE STREAM IF NOT EXISTS orders WITH (KAFKA_TOPIC='orders', VALUE_FORMAT='AVRO');
 

@@ -13,7 +13,7 @@ function addShipping({ cents }: { cents: number }) {
 
 const client = await connect({
   bootstrapServers: OTTLA_BOOTSTRAP_SERVER,
-  defaults: 'safe-v1',
+  defaults: 'safe-v2',
   securityProtocol: 'SASL_SSL',
   sslTruststoreLocation: 'cluster/ca.pem',
   sasl: { mechanism: 'SCRAM-SHA-512', username: 'billing', password: BILLING_PASSWORD },

@@ -38,7 +38,7 @@ await createMissingTopics(client, [...example.topics.map(({ name }) => name), de
 const app = new KafkaStreams(example.topology(), {
   applicationId,
   client,
-  defaults: 'safe-v1',
+  defaults: 'safe-v2',
   stateDir: flags['state-dir'],
   applicationServer: flags.port && `127.0.0.1:${flags.port}`,
   deserializationExceptionHandler: logAndContinue,

@@ -1,4 +1,4 @@
-defaults: safe-v1
+defaults: safe-v2
 connectors:
   revenue-db:
     config:

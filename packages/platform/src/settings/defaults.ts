@@ -25,7 +25,7 @@ export interface OtherDefault {
   readonly onlyWith?: string
 }
 
-/** Other defaults by setting name. A released table never changes, because stored connectors and queries name it. */
+/** Other defaults by setting name. Stored connectors and queries name a table, so a released one changes only to correct a wrong result. */
 export type DefaultsTable = Readonly<Record<string, OtherDefault>>
 
 export type DefaultsTables = { readonly [Name in Exclude<DefaultsName, 'compatible'>]?: DefaultsTable }

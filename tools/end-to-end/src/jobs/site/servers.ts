@@ -52,7 +52,7 @@ export async function startWorker(site: Site, name = 'worker'): Promise<void> {
   ]
   site.write(`${name}.properties`, settings.join('\n'))
   site.env.OTTLA_CONNECT_URL ??= url
-  await site.serve(name, `ottla connect start ${name}.properties --defaults safe-v1`, `${url}/health`)
+  await site.serve(name, `ottla connect start ${name}.properties --defaults safe-v2`, `${url}/health`)
 }
 
 export async function startSqlServer(site: Site, name = 'sql'): Promise<string> {

@@ -79,7 +79,7 @@ async function startCatalog(site: Site): Promise<string> {
   site.env.OTTLA_TABLES_URL = `http://${address}`
   await site.serve(
     'catalog',
-    `ottla tables start tables.properties --defaults safe-v1 --connect "$OTTLA_CONNECT_URL" --listen ${address}`,
+    `ottla tables start tables.properties --defaults safe-v2 --connect "$OTTLA_CONNECT_URL" --listen ${address}`,
     `http://${address}/v1/config`,
   )
   return site.env.OTTLA_TABLES_URL
