@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
 
-const names = ['build', 'registry', 'bootstrap-server', 'state-dir']
+const names = ['build', 'registry', 'bootstrap-server', 'state-dir', 'defaults']
 const { values: flags } = parseArgs({ options: Object.fromEntries(names.map((name) => [name, { type: 'string' }])) })
 const { resolve } = createRequire(join(flags.build, 'packages/streams/package.json'))
 const load = (name) => import(pathToFileURL(resolve(name)).href)
@@ -49,6 +49,7 @@ const client = await connect({ bootstrapServers: flags['bootstrap-server'] })
 const app = new KafkaStreams(builder.build(), {
   applicationId: 'order-totals',
   client,
+  ...(flags.defaults && { defaults: flags.defaults }),
   processingGuarantee: 'exactly_once_v2',
   stateDir: flags['state-dir'],
   replicationFactor: 3,

@@ -44,6 +44,8 @@ export async function underLoad(
     if (problemsOf(report).length > 0) say(nodes.output)
     return report
   } catch (cause) {
+    // The clients can take minutes to give up their requests, and only then is the error printed.
+    say(`failed: ${cause}`)
     throw new Error([...workload.history.failures, 'the nodes printed last:', nodes.output].join('\n'), { cause })
   } finally {
     await nodes.dispose()

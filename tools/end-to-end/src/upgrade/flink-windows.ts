@@ -15,16 +15,22 @@ const STATEMENTS = `SET 'ksql.dialect'='flink';
   INSERT INTO counts SELECT window_end, shop, COUNT(*)
     FROM TABLE(TUMBLE(TABLE sales, DESCRIPTOR(sold), INTERVAL '${WINDOW_ROUNDS}' SECOND)) GROUP BY window_start, window_end, shop;`
 
+interface Place {
+  readonly bootstrap: string
+  readonly folder: string
+  readonly registryUrls: readonly string[]
+}
+
 /** Two SQL servers that count sales in windows, with a query in Flink's dialect. */
 export class FlinkWindows {
   roundCount = 0
   readonly #client: Client
-  readonly #place: { readonly bootstrap: string; readonly folder: string }
+  readonly #place: Place
   readonly #servers: SqlProcess[] = []
   readonly #startMs = new Date().setUTCHours(-24, 0, 0, 0)
   #ports: number[] = []
 
-  constructor(client: Client, place: { readonly bootstrap: string; readonly folder: string }) {
+  constructor(client: Client, place: Place) {
     this.#client = client
     this.#place = place
   }
@@ -37,6 +43,10 @@ export class FlinkWindows {
     await this.#servers[0]!.execute(STATEMENTS)
   }
 
+  get url(): string {
+    return this.#servers[0]!.url
+  }
+
   /** Starts or replaces a server, by default with this build. */
   async run(index: number, program?: string): Promise<void> {
     await this.#servers[index]?.process.stop()
@@ -44,6 +54,7 @@ export class FlinkWindows {
       'bootstrap.servers': this.#place.bootstrap,
       listeners: `http://127.0.0.1:${this.#ports[index]}`,
       'state.dir': join(this.#place.folder, `sql-${index}`),
+      'ksql.schema.registry.url': this.#place.registryUrls.join(),
       'processing.guarantee': 'exactly_once_v2',
       'replication.factor': 3,
       'ksql.internal.topic.replicas': 3,

@@ -9,7 +9,7 @@ import { withClient } from '../load/with-client.ts'
 import { oldBuild } from './old-build.ts'
 
 const BEFORE_MARKER = ['9c55fcf', '535c6d43', '0.2.0']
-const WITH_MARKER = ['d4b09c04', '0.3.0', '0.4.0', '0.5.0']
+const WITH_MARKER = ['d4b09c04', '0.3.0', '0.4.0', '0.5.0', '0.6.0']
 const FIRST_OFFSET = '0'.repeat(20)
 const RECORDS = Array.from({ length: 2_000 }, (_, number) => `click ${number}\n`).join('')
 

@@ -11,6 +11,7 @@ const COMMITS: Readonly<Record<string, string>> = {
   '0.3.0': '002ba8ce',
   '0.4.0': 'd4634413',
   '0.5.0': '18cb6f82',
+  '0.6.0': '5fccb6e1',
 }
 
 /** Builds an earlier version or commit into the cache, unless it is already there, and returns the path of its `bin/ottla.js`. */

@@ -23,6 +23,7 @@ export const oldReleases: readonly OldRelease[] = [
   { revision: '0.3.0', description: 'a release with cluster links', hasReplicas: true },
   { revision: '0.4.0', description: 'a release with network threads', hasReplicas: true },
   { revision: '0.5.0', description: 'a release with gaps and exact copies', hasReplicas: true },
+  { revision: '0.6.0', description: 'a release whose brokers step aside', hasReplicas: true },
 ]
 
 /** A downtime longer than the broker session timeout, so that other nodes take over. */

@@ -21,6 +21,8 @@ interface ServicesOptions {
   readonly bootstrap: string
   readonly folder: string
   readonly registryPorts: readonly number[]
+  /** The named defaults of the Streams application. */
+  readonly defaults?: string | undefined
   readonly say: (line: string) => void
 }
 
@@ -167,7 +169,15 @@ export class Services {
 
   #streamsCommand({ root }: Build): string[] {
     const script = join(workspaceFolder(), 'tools/end-to-end/drivers/order-totals.mjs')
-    return [script, '--build', root, '--registry', this.registries.urls.join()]
+    const { defaults } = this.#options
+    return [
+      script,
+      '--build',
+      root,
+      '--registry',
+      this.registries.urls.join(),
+      ...(defaults ? ['--defaults', defaults] : []),
+    ]
   }
 
   #stopLoad(): void {

@@ -102,10 +102,12 @@ export const releaseSuites: readonly ReleaseSuite[] = [
       'upgrade-platform --from 0.3.0',
       'upgrade-platform --from 0.4.0',
       'upgrade-platform --from 0.5.0',
+      'upgrade-platform --from 0.6.0',
       'sql-upgrade 0.2.0',
       'sql-upgrade 0.3.0',
       'sql-upgrade 0.4.0',
       'sql-upgrade 0.5.0',
+      'sql-upgrade 0.6.0',
     ),
   },
   {
