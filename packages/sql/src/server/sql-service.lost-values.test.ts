@@ -86,3 +86,31 @@ test('a removed field stops only the queries that name it, and a field that was 
     await sql.world.sleep(60_000)
     expect((await sql.query("SELECT n FROM summed WHERE country = 'DE';"))[0]).toBe('4')
   }, SAFE))
+
+const SUMMED = `CREATE TABLE prices (id STRING PRIMARY KEY, price DECIMAL(6, 2)) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');
+  CREATE TABLE summed AS SELECT 'all' k, SUM(CAST(price AS DOUBLE)) n FROM prices GROUP BY 'all';`
+
+test('more decimal places in a table get the advice to declare them, which repairs the result', () =>
+  SimulatedService.run(async (sql) => {
+    await sql.execute(SUMMED)
+    await sql.write('s', [{ key: 'a', value: { price: 1.125 } }])
+    await expectStopped(sql, ['SUMMED'], /declare the table with the new type under another name.*out of date/)
+    await sql.execute(`CREATE TABLE exact (id STRING PRIMARY KEY, price DECIMAL(8, 4)) WITH (KAFKA_TOPIC='s', VALUE_FORMAT='JSON');
+      REBUILD TABLE summed AS SELECT 'all' k, SUM(CAST(price AS DOUBLE)) n FROM exact GROUP BY 'all';`)
+    await sql.world.sleep(60_000)
+    expect(await sql.query('SELECT n FROM summed;')).toEqual(['1.125'])
+  }, SAFE))
+
+test('a topic that was created again gets the advice of a rebuild that the server accepts', () =>
+  SimulatedService.run(async (sql) => {
+    await sql.execute(SUMMED)
+    await sql.write('s', [{ key: 'a', value: { price: 1 } }])
+    await sql.client.admin.topics.delete(['s'])
+    await sql.client.admin.topics.create([{ name: 's', partitions: 1 }])
+    await sql.write('s', [{ key: 'b', value: { price: 2 } }])
+    await sql.world.sleep(60_000)
+    const [advice] = /REBUILD [A-Z ]+;/.exec(JSON.stringify(await sql.describeLastQuery()))!
+    await sql.execute(advice)
+    await sql.world.sleep(60_000)
+    expect(await sql.query('SELECT n FROM summed;')).toEqual(['2'])
+  }, SAFE))

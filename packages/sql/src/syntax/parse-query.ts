@@ -122,6 +122,11 @@ export class QueryParser {
     const tokens = this.#tokens
     const { position } = tokens
     if (tokens.accept('(')) return { kind: 'subquery', query: this.#subquery(), alias: this.#alias(), position }
+    if (tokens.isAt('LATERAL') && tokens.isAt('(', 1))
+      tokens.fail(
+        'a stream or table',
+        'LATERAL is not supported here. Join a subquery with GROUP BY or QUALIFY by its key, or use a live view.',
+      )
     const name = tokens.name('a stream or table')
     if (tokens.isAt('('))
       tokens.fail('a stream or table', 'A table function such as EXPLODE belongs in the SELECT list.')

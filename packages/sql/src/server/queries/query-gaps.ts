@@ -14,7 +14,10 @@ import type { CommandStore } from '../commands/command-state.ts'
 import { type GapEvent, toGapCommand } from '../commands/gap-commands.ts'
 
 /** Returns the steps that compute the result of a query again. */
-export function adviseRebuild({ id, sink, plan, isInsert, rebuild }: PersistentQuery, needsNewTopic = false): string {
+export function adviseRebuild(
+  { id, sink, plan, isInsert, rebuild }: PersistentQuery,
+  cause?: 'types' | 'lost-input',
+): string {
   const settings = `SET '${REPARTITION_SETTING}'='always'; SET 'auto.offset.reset'='earliest';`
   // A table's own start wins over the setting.
   const startsAtEnd = listSteps(plan.step).some((step) => step.kind === 'source' && step.flink?.startup === 'latest')
@@ -22,10 +25,11 @@ export function adviseRebuild({ id, sink, plan, isInsert, rebuild }: PersistentQ
   if (plan.target.view !== undefined) return APPLY_AGAIN
   if (isInsert)
     return `Run TERMINATE ${id}; ${settings} and then its INSERT again${hint}, into a new topic if its rows must not repeat`
-  if (needsNewTopic || !isRebuildable(plan))
+  if (cause === 'types' || !isRebuildable(plan))
     return `Run ${settings} first. Create the stream or table under another name, and when that has caught up, switch to it with ALTER ... SWAP WITH`
-  return rebuild
-    ? `Run TERMINATE ${id}; and start the rebuild again`
+  if (rebuild) return `Run TERMINATE ${id}; and start the rebuild again`
+  return cause === 'lost-input'
+    ? `Run REBUILD PARTIAL TABLE ${formatName(sink)}; to compute the table from the records that its sources have now`
     : `Run REBUILD TABLE ${formatName(sink)}; to compute the table again`
 }
 
@@ -104,9 +108,8 @@ export class QueryGaps {
     const decision = gapKinds[found.code].isCertain ? policy : 'continue'
     const query = this.#parts.commands().state.catalog.queries.get(queryId)
     const changesTypes = VALUE_CODES.has(found.code)
-    const remedy = [changesTypes && found.remedy, query && adviseRebuild(query, changesTypes)]
-      .filter(Boolean)
-      .join('. ')
+    const cause = changesTypes ? 'types' : found.code === 'TOPIC_RECREATED' ? 'lost-input' : undefined
+    const remedy = [changesTypes && found.remedy, query && adviseRebuild(query, cause)].filter(Boolean).join('. ')
     const gap = found.code === 'READER_OVERTAKEN' ? found : { ...found, remedy }
     const event = { queryId, gap, policy: decision, timeMs: client.clock.now() }
     // The command topic is kept forever, so a gap that is still open is not stored again.

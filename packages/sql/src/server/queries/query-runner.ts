@@ -6,6 +6,7 @@ import { KafkaError } from '@ottla/protocol'
 import { KafkaStreams, type Pipeline, StreamsError, type TaskReport, type Topology } from '@ottla/streams'
 import { FAIL_ON_ROW_SETTING, isShadow, type PersistentQuery } from '../../catalog/command.ts'
 import { APPLY_AGAIN } from '../../catalog/live-view.ts'
+import { listSteps } from '../../catalog/query-plan.ts'
 import { isRebuildable } from '../../plan/replace.ts'
 import type { RunEnvironment } from '../../run/environment.ts'
 import { failAtRows, isFailedRow } from '../../run/failed-row.ts'
@@ -416,10 +417,15 @@ function withRemedy(error: unknown, query: PersistentQuery): unknown {
     return new StreamsError('topology', error.message.replace(/: reset the application.*/, rebuild), {
       cause: error.cause,
     })
+  const readsTable = listSteps(query.plan.step).some((step) => step.kind === 'source' && step.source.type === 'TABLE')
+  // Skipping an update leaves its row as it was, whereas a stream only lacks that record.
+  const widen = readsTable
+    ? `If the column's type has changed in the source, declare the table with the new type under another name, and read that with REBUILD TABLE ... AS SELECT. A table's record that is set aside leaves its row out of date in the result. `
+    : ''
   if (error.kind === 'serde' && error.message.includes('could not read a record'))
     return advise(
       error,
-      `To set such records aside, create a topic and run: ALTER QUERY ${queryId} SET 'errors.dead.letter.queue.topic.name'='TOPIC', 'ksql.fail.on.deserialization.error'='false';`,
+      `${widen}To set such records aside, create a topic and run: ALTER QUERY ${queryId} SET 'errors.dead.letter.queue.topic.name'='TOPIC', 'ksql.fail.on.deserialization.error'='false';`,
     )
   if (error.kind !== 'production') return error
   const { cause } = error
