@@ -207,6 +207,16 @@ test("a file has Flink's tables, views and statement sets, and the policy of a s
   expect(listDeletions(await apply(file(), ...PRUNE))).toHaveLength(4)
 })
 
+test("a statement in Flink's dialect finds a stream in lower case that the same plan creates", async () => {
+  await apply({
+    topics: { lower_in: {} },
+    sql: [
+      "SET 'ksql.dialect'='flink'; CREATE TABLE lower_out WITH ('connector'='kafka', 'topic'='lower_out', 'format'='json') AS SELECT id FROM lower_in;",
+      "SET 'ksql.dialect'='ksqldb'; CREATE STREAM lower_in (id INT) WITH (KAFKA_TOPIC='lower_in', VALUE_FORMAT='JSON');",
+    ],
+  })
+})
+
 test('a value from the environment stays text in SQL, and no plan prints it', async () => {
   vi.stubEnv('OWNER', "O'Brien' OR ''='")
   vi.stubEnv('HOOK', 'T42')

@@ -177,6 +177,12 @@ test.each([
   expect(result).toMatchObject({ code, out: code === 0 ? 'no changes\n' : '' })
 })
 
+test('a plan that deletes a user names the ACLs that it keeps outside the prefixes', async () => {
+  const { out, err } = await run('plan', 'prefixes: [shop-api]', '--prune')
+  expect(out).toContain('- user shop-api')
+  expect(err).toMatch(/User:shop-api keeps \d undeclared ACLs/)
+})
+
 test('a table that was rebuilt and swapped matches the file under its new name', async () => {
   const source =
     "CREATE STREAM swap_in (k STRING KEY, n INT) WITH (KAFKA_TOPIC='swap.in', FORMAT='JSON', PARTITIONS=1);"

@@ -114,6 +114,10 @@ function warnOfOthers(declaration: Declaration, state: readonly Acl[], pruned: r
   const principals = [
     ...[...declaration.acls.values()].map(({ acl }) => acl.principal),
     ...[...declaration.users.keys()].map((name) => `User:${name}`),
+    // A user whom --prune deletes would pass these on to the next one of that name.
+    ...state.flatMap(({ principal }) =>
+      pruned.some((prefix) => principal.startsWith(`User:${prefix}`)) ? principal : [],
+    ),
   ]
   const others = new Map(principals.map((principal) => [principal, [] as Acl[]]))
   for (const acl of state) {

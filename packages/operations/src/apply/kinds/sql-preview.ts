@@ -83,7 +83,13 @@ export async function previewDeclared(
     const previews = await requestPreviews(server, statements, planned)
     for (const [index, one] of statements.entries()) {
       one.preview = previews?.[index]
-      one.sources = [...(one.preview?.sources ?? []), ...listViewsIn(one.text, one.dialect, views)]
+      // Flink's dialect also finds a name in upper case, which the server can tell only once that exists.
+      const named = (one.preview?.sources ?? []).map((name) =>
+        one.dialect === 'flink' && !all.has(name) && !existing.has(name) && all.has(name.toUpperCase())
+          ? name.toUpperCase()
+          : name,
+      )
+      one.sources = [...named, ...listViewsIn(one.text, one.dialect, views)]
     }
     const before = statements
     statements = dependenciesFirst(
