@@ -41,7 +41,8 @@ A test compares random queries with PostgreSQL, through random changes and migra
 | Window functions | ${list(WINDOW_FUNCTIONS.keys())}, and the aggregates before \`string_agg\` |
 | Functions | ${list([...FUNCTIONS.keys(), 'trim'].sort())} |
 | Units of \`date_trunc\` | ${list(TRUNCATIONS.keys())} |
-| Fields of \`extract\` | ${list(TIME_FIELDS.keys())}, and \`epoch\`, also of a difference of times |
+| Fields of \`extract\` | ${list(TIME_FIELDS.keys())}, and \`epoch\`, also of a difference of times. The \`year\` and \`month\` of \`age\`. |
+| The clock | \`CURRENT_DATE\`, and the date, fields and truncations of \`now()\` that stay the same all day. They change at midnight on the SQL server's clock. |
 | Patterns of \`to_char\` | ${list(TIME_PATTERNS.keys())}, \`FM\`, and text in double quotes |
 
 ## Rejected
@@ -70,8 +71,9 @@ Most changes take constant time. These take more:
 |---|---|
 | A join, or a subquery that uses the outer row, without an equality | The rows of the other side |
 | A subquery that does not use the outer row | All outer rows, if its result changes |
-| A window function | The rows of its partition, once for all changes of a commit. A \`row_number\` that the outer query limits, and \`LIMIT\`, cost only the rows that they keep, up to 1,000. |
-| An aggregate from \`string_agg\` on | The values of its group |
+| \`CURRENT_DATE\` | All rows of its \`SELECT\`, once a day |
+| A window function | The rows of its partition, once for all changes of a commit. A \`row_number\` that the outer query limits, and \`LIMIT\`, cost only the rows that they keep, up to 1,000, unless they order strings in an ICU locale. |
+| An aggregate from \`string_agg\` on, and \`min\` or \`max\` in an ICU locale | The values of its group |
 
 ## Failures and limits
 
@@ -81,6 +83,7 @@ Most changes take constant time. These take more:
 | An \`integer\` or a \`numeric(p, s)\` overflows in an expression, which fails in PostgreSQL | Has the exact value |
 | A \`bigint\` overflows, or a string cannot be cast | Stops. Fix the row or the query, and run \`apply\` again. |
 | A float is \`NaN\` or infinite, a year is outside 1 to 9999, or a \`numeric\` without a scale has more than ${FREE_SCALE} decimal places | Stops, and names the column |
+| Node.js and the database have other versions of ICU | Can order the characters that only one of them knows differently |
 | A \`numeric\` ends in zeros | Has the same value, but can have another number of those zeros |
 `
 }

@@ -5,6 +5,7 @@ import { startViewSite } from '../testing/view-site.ts'
 
 /** For a longer search, set OTTLA_VIEW_SEEDS to a list such as 2,3,4. */
 const SEEDS = (process.env.OTTLA_VIEW_SEEDS ?? '1').split(',').map(Number)
+const LOCALES = ["LOCALE 'C'", "LOCALE 'C' LOCALE_PROVIDER icu ICU_LOCALE 'en-US'", "LOCALE 'C.UTF-8'"]
 const VIEW_COUNT = 8
 
 test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
@@ -13,13 +14,10 @@ test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
   async (seed) => {
     const site = await startViewSite()
     onTestFinished(() => site.stop())
-    const timeZone = seed % 3 === 0 ? 'UTC' : 'Europe/Berlin'
+    const timeZone = seed % 4 === 0 ? 'UTC' : 'Europe/Berlin'
     const random = new RandomViews(seed)
-    const { from, to } = await site.createDatabases(
-      'oracle',
-      SCHEMA,
-      seed % 2 === 1 ? "LOCALE 'C.UTF-8'" : "LOCALE 'C'",
-    )
+    const locale = LOCALES[seed % LOCALES.length]!
+    const { from, to } = await site.createDatabases('oracle', SCHEMA, locale)
     await site.postgres.sql('oracle', `ALTER DATABASE oracle SET TimeZone = '${timeZone}'`)
     const write = (count: number) =>
       site.postgres.sql('oracle', Array.from({ length: count }, () => random.change()).join(';'))
@@ -27,7 +25,7 @@ test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
     const queries = [
       random.everyForm(),
       ...Array.from({ length: VIEW_COUNT }, () => random.query()),
-      ...random.everyShape(),
+      ...random.everyShape(locale !== LOCALES[2]),
     ]
     await site.apply({
       syncs: { oracle: { from } },

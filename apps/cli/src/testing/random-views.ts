@@ -78,6 +78,8 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
       'extract(epoch FROM TS - TS)',
       'extract(isodow FROM DATE)',
       'extract(day FROM TZ - TZ)',
+      'extract(month FROM age(TS, TS))',
+      'extract(year FROM age(DATE, TZ))',
       'extract(minute FROM TS - TS)',
       'extract(hour FROM $.clock)',
       'extract(epoch FROM $.clock - (TS)::time)',
@@ -314,8 +316,16 @@ const SHAPES = [
     FROM a LEFT JOIN c ON c.id = a.k`,
   `SELECT a.id, x.*, y.*, z.twice, s.total FROM a LEFT JOIN LATERAL (SELECT b.id AS b_id, rank() OVER (ORDER BY b.i) AS place FROM b WHERE b.k = a.k ORDER BY b.id LIMIT 2) x ON true
     CROSS JOIN LATERAL (SELECT count(*) AS n, sum(c.n) AS amount FROM c WHERE c.k = x.b_id) y, LATERAL (SELECT a.i * 2 AS twice) z, large_sums s WHERE s.e = a.e`,
+  // The current date, and subqueries in ON
+  `SELECT a.id, CURRENT_DATE - a.day AS days, extract(year FROM age(a.day)) AS years, date_part('year', age(now(), a.day)) AS again, date_trunc('month', now()) AS month,
+    (SELECT count(*) + (now()::date - min(day)) FROM c WHERE day < CURRENT_DATE - 1000) AS old, b.id AS latest
+    FROM a LEFT JOIN b ON b.id = (SELECT max(id) FROM b WHERE b.k = a.k) AND b.t < CURRENT_DATE`,
   'SELECT pad, clock, tags, count(*) FROM b GROUP BY 1, 2, 3',
 ]
+
+/** A view can order strings in the collation C and in those of ICU. */
+const COLLATED_SHAPE = `SELECT k, max(TEXT) AS x, min(s) FILTER (WHERE v > s) AS y, string_agg(DISTINCT s, '/') AS z, array_agg(id ORDER BY v DESC, id) AS ids,
+    dense_rank() OVER (ORDER BY max(v) DESC) AS place FROM b GROUP BY k ORDER BY min(v), k LIMIT 5`
 
 const WORDS: Readonly<Record<string, readonly string[]>> = {
   SMALL: ['0', '1', '2', '(-1)', '9'],
@@ -339,8 +349,8 @@ export class RandomViews {
     return `SELECT a.id, ${this.#name(items)} FROM a`
   }
 
-  everyShape(): string[] {
-    return SHAPES.map((query) => this.#fill(query, ['b'], 0))
+  everyShape(ordersStrings: boolean): string[] {
+    return [...SHAPES, ...(ordersStrings ? [COLLATED_SHAPE] : [])].map((query) => this.#fill(query, ['b'], 0))
   }
 
   query(): string {

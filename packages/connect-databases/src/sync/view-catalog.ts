@@ -39,6 +39,7 @@ interface Locale {
   readonly datlocprovider?: 'c' | 'i' | 'b'
   readonly datlocale?: string | null
   readonly daticulocale?: string | null
+  readonly daticurules?: string | null
 }
 
 export async function readViewCatalog(connection: Connection) {
@@ -57,6 +58,8 @@ function describeLocale({ datlocprovider: provider = 'c', ...names }: Locale, en
   const isUnknown = encoding !== 'UTF8' || /^(tr|az|lt|el)([_.-]|$)/i.test(ctype)
   return {
     sortsBytes: encoding === 'UTF8' && (provider === 'b' || (provider === 'c' && /^(C|POSIX)$/.test(collate))),
+    // ICU's root locale has the order of English.
+    icuLocale: provider === 'i' && !names.daticurules ? own.replace('_', '-').replace(/^und$/, 'en') : undefined,
     cases: provider !== 'i' && /^(C|POSIX)$/.test(ctype) ? 'ascii' : isUnknown ? 'unknown' : isFull ? 'full' : 'simple',
   }
 }

@@ -41,6 +41,8 @@ export interface DatabaseFacts {
   readonly timeZone: string
   /** Whether its default collation sorts strings by their bytes. */
   readonly sortsBytes: boolean
+  /** The locale of its default collation, if that is ICU's without further rules. */
+  readonly icuLocale?: string | undefined
   /** How it maps letters to the other case: only ASCII, each by itself, or by Unicode's full rules. */
   readonly cases: 'ascii' | 'simple' | 'full' | 'unknown'
   /** The schemas in which a table without one is searched. */

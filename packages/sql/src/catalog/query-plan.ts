@@ -2,6 +2,7 @@ import type { BoundAggregate, BoundExpression, BoundTableFunction } from '../exp
 import type { RecordPart } from '../formats/record-part.ts'
 import type { Frame } from '../syntax/expression.ts'
 import type { JoinType, JoinWindow, WindowType } from '../syntax/query.ts'
+import type { SortOrder } from '../types/sort-order.ts'
 import type { SqlType } from '../types/sql-type.ts'
 import { isContainerType } from '../types/widening.ts'
 import type { KeyWindow, Source, Startup } from './source.ts'
@@ -25,11 +26,9 @@ export interface AggregateWindow {
   readonly retentionMs: number
 }
 
-export interface SortKey {
+export interface SortKey extends SortOrder {
   readonly expression: BoundExpression
   readonly type: SqlType
-  readonly isDescending: boolean
-  readonly isNullFirst: boolean
 }
 
 /** The time at which a step acts on a row: when the watermark has passed `time` by more than the grace period. */
@@ -212,8 +211,9 @@ type Operation =
     }
   // `copy` keeps the table of a source that is `synced`. Its key only tells its rows apart.
   | { readonly kind: 'copy'; readonly input: Step; readonly name: string }
-  // `oneRow` is a table with one row, which has no columns. It arrives with the first record of a source that is `synced`.
-  | { readonly kind: 'oneRow'; readonly input: Step; readonly name: string }
+  // `oneRow` is a table with one row, which arrives with the first record of a source that is `synced`. With a zone, the
+  // row has the current date there.
+  | { readonly kind: 'oneRow'; readonly input: Step; readonly name: string; readonly zone?: string | undefined }
   // `window` appends the results of its calls to the first `width` values of a table's rows. Its key only tells them apart.
   | (Partitioned & {
       readonly kind: 'window'

@@ -70,7 +70,7 @@ function describeStep(step: Step): string {
     case 'copy':
       return `TABLE of a sync (store ${step.name})`
     case 'oneRow':
-      return 'ONE ROW'
+      return step.zone === undefined ? 'ONE ROW' : `CURRENT DATE in ${step.zone}`
     case 'window':
       return `WINDOW with ${count(step.calls, 'function')} over each partition`
     case 'toChangelog':

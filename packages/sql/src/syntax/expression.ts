@@ -1,4 +1,5 @@
 import type { Position } from '../errors.ts'
+import type { SortOrder } from '../types/sort-order.ts'
 import type { SqlType } from '../types/sql-type.ts'
 
 export type ArithmeticOperator = '+' | '-' | '*' | '/' | '%'
@@ -69,10 +70,8 @@ export type Expression = {
   | { readonly kind: 'lambda'; readonly parameters: readonly string[]; readonly body: Expression }
 )
 
-export interface Ordering {
+export interface Ordering extends SortOrder {
   readonly expression: Expression
-  readonly isDescending: boolean
-  readonly isNullFirst: boolean
 }
 
 /** The rows that an OVER clause covers. Without `following`, they end with the current row, or for RANGE with its last peer. */

@@ -90,8 +90,8 @@ function format(node: Expression): string {
 
 export function formatOver({ partitionBy, orderBy, frame }: Over): string {
   const order = orderBy.map(
-    ({ expression, isDescending, isNullFirst }) =>
-      `${formatExpression(expression)}${isDescending ? ' DESC' : ''} NULLS ${isNullFirst ? 'FIRST' : 'LAST'}`,
+    ({ expression, isDescending, isNullFirst, locale }) =>
+      `${formatExpression(expression)}${locale ? ` COLLATE ${locale}` : ''}${isDescending ? ' DESC' : ''} NULLS ${isNullFirst ? 'FIRST' : 'LAST'}`,
   )
   const partition = partitionBy.length === 0 ? '' : `PARTITION BY ${partitionBy.map(formatExpression).join(', ')} `
   const end = frame.following === undefined ? '' : ` AND ${frame.following} FOLLOWING`

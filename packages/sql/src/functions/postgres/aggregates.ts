@@ -1,28 +1,22 @@
 /** States are stored in changelog topics, so their shapes must not change. */
-import { type Comparator, comparatorFor, identityOf } from '../../types/compare.ts'
+
 import { SqlDecimal } from '../../types/decimal.ts'
 import { EvaluationError } from '../../types/evaluation-error.ts'
+import { comparatorInOrder, type SortOrder } from '../../types/sort-order.ts'
 import type { Row, Value } from '../../types/value.ts'
 import { type Accumulator, aggregate, type CallSite } from '../definition.ts'
 
 /** The keys, the value, and how many rows have both. */
 type Entry = Row
 
-/** Arrays have no order in the engine, and need only one that is the same each time. */
-const compareIdentities: Comparator = (a, b) => {
-  const [x, y] = [identityOf(a)!, identityOf(b)!]
-  return x === y ? 0 : x < y ? -1 : 1
-}
+const ASCENDING: SortOrder = { isDescending: false, isNullFirst: false }
 
-/** `order` has two letters for each key: `a` or `d` for its direction, and `f` or `l` for the place of its nulls. */
+/** `order` has the `SortOrder` of the first keys, as JSON. The other keys and the value break their ties. */
 function createCollection({ types: [valueType, , , ...keyTypes], constants }: CallSite): Accumulator<readonly Entry[]> {
-  const [order, isDistinct] = constants as [string, boolean]
-  const comparators = [...keyTypes, valueType!].map((type, index): Comparator => {
-    const compare = comparatorFor(type) ?? compareIdentities
-    const [sign, nullSign] = [order[2 * index] === 'd' ? -1 : 1, order[2 * index + 1] === 'f' ? -1 : 1]
-    return (a, b) =>
-      a === null || b === null ? nullSign * (Number(a === null) - Number(b === null)) : sign * compare(a, b)
-  })
+  const [orders, isDistinct] = [JSON.parse(constants[0] as string) as SortOrder[], constants[1] as boolean]
+  const comparators = [...keyTypes, valueType!].map((type, index) =>
+    comparatorInOrder(type, orders[index] ?? ASCENDING),
+  )
   const [valueAt, countAt] = [keyTypes.length, keyTypes.length + 1]
   const compareEntries = (a: Entry, b: Entry, length = comparators.length) => {
     let result = 0

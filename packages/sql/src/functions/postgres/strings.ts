@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { EvaluationError } from '../../types/evaluation-error.ts'
 import type { Int64 } from '../../types/integer-math.ts'
+import { collatorFor } from '../../types/sort-order.ts'
 import { lenient, scalar, strict } from '../definition.ts'
 import { checkLength } from '../work-limit.ts'
 
@@ -123,6 +124,11 @@ export const POSTGRES_STRING_FUNCTIONS = [
     'Fills or cuts to a length.',
     strict('text STRING, length BIGINT, filler STRING, isLeft BOOLEAN', 'STRING', pad),
   ),
+  scalar('COLLATE', 'Returns a number whose sign says which string is greater in an ICU locale.', {
+    parameters: 'a STRING, b STRING, CONST locale STRING',
+    returns: 'INT',
+    create: ({ constants: [locale] }) => collatorFor(locale as string),
+  }),
   scalar(
     'MD5',
     'Returns the hash in hexadecimal digits.',

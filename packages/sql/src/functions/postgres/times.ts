@@ -122,6 +122,13 @@ function addMonths(time: string, months: number): string {
   return timeOf(BigInt(date.getTime()) * 1000n, 'date') + time.slice(10)
 }
 
+/** Counts the whole months from `b` to `a`. */
+function countMonths(a: string, b: string): number {
+  if (a < b) return 0 - countMonths(b, a)
+  const [x, y] = [a, b].map((time) => 12 * TIME_FIELDS.get('year')!(timeOf(microsOf(time), 'date')) + monthOf(time))
+  return x! - y! - (a.slice(8) < b.slice(8) ? 1 : 0)
+}
+
 const kindOf = (time: string): TimeKind =>
   time.length === 10 ? 'date' : time.endsWith('Z') ? 'timestamptz' : 'timestamp'
 
@@ -176,6 +183,7 @@ export const POSTGRES_TIME_FUNCTIONS = [
     'Formats a timestamp as to_char does.',
     strict('time STRING, pattern STRING', 'STRING', formatTime),
   ),
+  scalar('AGE_MONTHS', 'Returns the months of an age.', strict('a STRING, b STRING', 'BIGINT', countMonths)),
   scalar('TO_INTERVAL', 'Converts microseconds to an interval.', strict('micros BIGINT', 'STRING', formatInterval)),
   scalar('CLOCK_MICROS', 'Returns the microseconds since midnight.', strict('time STRING', 'BIGINT', microsOfClock)),
   scalar(

@@ -121,7 +121,11 @@ function planSelect(
     rows = filterRows(input, 'WHERE', where, planning)
   }
   for (const { name, expression } of items) {
-    const isNumber = expression.kind === 'call' && expression.name === 'ROW_NUMBER'
+    // A top-N needs its order in the bytes of a store, which a locale cannot give it.
+    const isNumber =
+      expression.kind === 'call' &&
+      expression.name === 'ROW_NUMBER' &&
+      !expression.over?.orderBy.some(({ locale }) => locale)
     const count =
       isNumber && query.limit === undefined && findOverCalls().length === 1 ? options.rankLimits?.(name) : undefined
     if (count === undefined) continue

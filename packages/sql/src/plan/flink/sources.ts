@@ -4,9 +4,9 @@ import type { DeclaredColumn, Source } from '../../catalog/source.ts'
 import { ROWTIME, SYSTEM_COLUMNS } from '../../catalog/source-row.ts'
 import { listSlots, mapSlots } from '../../expressions/bound.ts'
 import { unsupported } from '../../syntax/flink/tokens.ts'
-import { type FlinkRelation, ONE_ROW } from '../../syntax/flink/tree.ts'
+import { DATE_ZONE_OPTION, type FlinkRelation, ONE_ROW } from '../../syntax/flink/tree.ts'
 import { formatName } from '../../syntax/format-expression.ts'
-import { BOOLEAN } from '../../types/sql-type.ts'
+import { BOOLEAN, STRING } from '../../types/sql-type.ts'
 import { storeTable, topicInput } from '../inputs.ts'
 import type { Planning } from '../planning.ts'
 import { referenceTo } from '../relation.ts'
@@ -43,10 +43,17 @@ function planSyncedTable(source: Source, planning: Planning): Rows {
 }
 
 /** A query of Streams runs only when it has a record, so the row needs one of the view's tables. */
-function planOneRow(planning: Planning): Rows {
+function planOneRow({ options }: FlinkRelation & { readonly kind: 'source' }, planning: Planning): Rows {
   const [source] = planning.context.catalog.sources.values()
-  const step: Step = { kind: 'oneRow', input: { kind: 'source', source: source! }, name: 'OneRow' }
-  return { ...AS_KEYLESS_TABLE, step, columns: [], width: 0, leftmost: source! }
+  const zone = options.find(({ name }) => name === DATE_ZONE_OPTION)?.value
+  const step: Step = {
+    kind: 'oneRow',
+    input: { kind: 'source', source: source! },
+    name: zone ? 'Today' : 'OneRow',
+    zone,
+  }
+  const columns = zone ? [toColumn('c0', STRING, 0, '')] : []
+  return { ...AS_KEYLESS_TABLE, step, columns, width: columns.length, leftmost: source! }
 }
 
 /** Reads a stream or table. Only the columns whose names `isUsed` accepts are computed. */
@@ -55,7 +62,7 @@ export function planSource(
   isUsed: (name: string) => boolean,
   planning: Planning,
 ): Rows {
-  if (relation.name === ONE_ROW) return planOneRow(planning)
+  if (relation.name === ONE_ROW) return planOneRow(relation, planning)
   const { catalog, scatteredTopics } = planning.context
   const source = inZoneOf(planning.context, catalog.requireSource(relation.name, relation.position), relation.position)
   if (source.window !== undefined)

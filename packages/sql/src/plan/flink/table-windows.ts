@@ -54,7 +54,7 @@ function planWindow(rows: Rows, calls: readonly Call[], planning: Planning): Row
     input: rows.step,
     name: planning.nameStep('Window'),
     partitionBy: bindKeys(rows, partitionBy, planning),
-    orderBy: orderBy.map((ordering) => bindSortKey(ordering, scope, planning)),
+    orderBy: orderBy.map((ordering) => ({ ...bindSortKey(ordering, scope, planning), locale: ordering.locale })),
     calls: bound.map(([call]) => call),
     width: rows.width,
   }

@@ -5,13 +5,14 @@ import { FREE_SCALE, type NumericType } from '../../types/postgres-type.ts'
 import type { Call } from '../calls.ts'
 import { choose, compare } from '../flink/casts.ts'
 import { applyOperator, calculateNumerics } from './arithmetic.ts'
-import { COLLECT, COLLECTING_AGGREGATES } from './collections.ts'
+import { COLLECT, COLLECTING_AGGREGATES, collectExtreme } from './collections.ts'
 import { type Rule, rejectArgument, type Site } from './site.ts'
 import {
   BOOL,
   bigintOf,
   coerce,
   FLOAT8,
+  findLocale,
   fromSortable,
   INT8,
   not,
@@ -108,6 +109,7 @@ function spread(isRoot: boolean, isSample: boolean): Rule {
 function extreme(name: string): Rule {
   const translate: Rule[2] = (site, given) => {
     const [value] = unify([given], site.translation) as [Typed]
+    if (findLocale(value.type, site.translation) && !site.call.over) return collectExtreme(site, value, name === 'MAX')
     return fromSortable(aggregate(site, name, toSortable(value, site.translation), false), value.type)
   }
   return [1, 1, translate]

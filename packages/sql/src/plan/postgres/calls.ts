@@ -125,8 +125,26 @@ function extractFromMicros(site: Site, field: string, { node, type }: Typed): Ty
   return toNumeric({ node: part, type: INT4 }, site.translation)
 }
 
-function extract(site: Site, _field: Typed, value: Typed): Typed {
+/** A view has `age` only for its years and months. `now()` is as good as the current date if the other time is a date. */
+function extractFromAge(site: Site, field: string, { arguments: operands }: Call): Typed {
+  const [from, today] = [site.translate(operands.at(-1)!), callOf('current_date')]
+  const later = operands.length === 1 ? today : operands[0]!
+  const isNow = later.kind === 'call' && later.name === 'now' && from.type.kind === 'date'
+  const times = unify([site.translate(isNow ? today : later), from], site.translation)
+  if (field !== 'year' && field !== 'month') throw rejectArgument(site, `the field ${field} of an age`)
+  const months = postgres('AGE_MONTHS', ...times.map((time) => toLocal(site, time).node))
+  return toNumeric(
+    { node: postgres('CALCULATE', stringOf(field === 'year' ? '/' : '%'), months, bigintOf(12)), type: INT4 },
+    site.translation,
+  )
+}
+
+function extract(site: Site): Typed {
   const field = literalAt(site, 0, 'string').toLowerCase().replace(/s$/, '')
+  const operand = site.call.arguments[1]!
+  if (operand.kind === 'call' && operand.name === 'age' && [1, 2].includes(operand.arguments.length))
+    return extractFromAge(site, field, operand)
+  const value = site.translate(operand)
   if (value.type.kind === 'time' || (value.type.kind === 'duration' && field !== 'epoch'))
     return extractFromMicros(site, field, value)
   if (field === 'epoch') {
@@ -240,14 +258,13 @@ export const FUNCTIONS: ReadonlyMap<string, Rule> = new Map<string, Rule>(
     concat_ws: [2, ARGUMENTS_MAX, joining],
     date: [1, 1, ({ translation }, value) => cast(value, { kind: 'date' }, translation)],
     date_trunc: [2, 2, truncateTime],
-    date_part: [2, 2, (site, ...values) => coerce(extract(site, values[0]!, values[1]!), FLOAT8, site.translation)],
+    date_part: [2, 2, (site) => coerce(extract(site), FLOAT8, site.translation), true],
     extract: [
       2,
       2,
-      (site, field, value) => {
-        const result = extract(site, field, value)
-        return site.translation.database.version >= 140_000 ? result : coerce(result, FLOAT8, site.translation)
-      },
+      (site) =>
+        site.translation.database.version >= 140_000 ? extract(site) : coerce(extract(site), FLOAT8, site.translation),
+      true,
     ],
     to_char: [2, 2, formatTime],
     lpad: padding(true),

@@ -11,8 +11,10 @@ import { arrayOf } from './arrays.ts'
 import { enclose, toJson, toProperty } from './json.ts'
 import { type Rule, rejectArgument, type Site } from './site.ts'
 import {
+  bigintOf,
   coerce,
   FLOAT8,
+  findLocale,
   isNull,
   JSON_TYPE,
   JSONB,
@@ -36,12 +38,12 @@ export const COLLECT = `${POSTGRES_PREFIX}COLLECT`
 const ASCENDING = { isDescending: false, isNullFirst: false }
 
 function collect(site: Site, value: Expression, orderBy: readonly Ordering[], condition?: Expression): Expression {
-  const order = orderBy.map(({ isDescending, isNullFirst }) => `${isDescending ? 'd' : 'a'}${isNullFirst ? 'f' : 'l'}`)
+  const order = orderBy.map(({ expression: _, ...one }) => one)
   const isDistinct = { kind: 'boolean', value: site.call.isDistinct === true } as const
   const call = callOf(
     COLLECT,
     value,
-    stringOf(order.join('')),
+    stringOf(JSON.stringify(order)),
     isDistinct,
     ...orderBy.map(({ expression }) => expression),
   )
@@ -52,22 +54,33 @@ function collect(site: Site, value: Expression, orderBy: readonly Ordering[], co
 function readOrder(site: Site): Ordering[] {
   const { call, translation } = site
   if (call.over) throw rejectArgument(site, 'OVER')
-  if (call.isDistinct && !call.orderBy?.length) return [{ ...ASCENDING, expression: toDistinctKey(site) }]
+  if (call.isDistinct && !call.orderBy?.length) return [{ ...ASCENDING, ...toDistinctKey(site) }]
   return (call.orderBy ?? []).map((one) => ({
     ...one,
-    expression: toSortKey(site.translate(one.expression), translation),
+    ...toSortKey(site.translate(one.expression), translation),
   }))
 }
 
 /** PostgreSQL finds distinct values by sorting them, and then has them in that order. */
-function toDistinctKey(site: Site): Expression {
+function toDistinctKey(site: Site): Pick<Ordering, 'expression' | 'locale'> {
   const { call, translation } = site
   if (call.name.includes('object')) throw rejectArgument(site, 'DISTINCT')
   if (site.scope.findRow(call.arguments[0]!)) throw rejectArgument(site, 'DISTINCT and a whole row')
   const [value] = unify([site.translate(call.arguments[0]!)], translation, true) as [Typed]
-  if (sortsAsPostgres(value.type, translation)) return toSortKey(value, translation)
+  if (sortsAsPostgres(value.type, translation) || findLocale(value.type, translation))
+    return toSortKey(value, translation)
   warn(translation, 'distinctValues', call.position)
-  return formatPostgresType(value.type) === 'jsonb' ? postgres('TO_JSONB', value.node, TRUE) : requireEquality(value)
+  return {
+    expression:
+      formatPostgresType(value.type) === 'jsonb' ? postgres('TO_JSONB', value.node, TRUE) : requireEquality(value),
+  }
+}
+
+/** Returns the least or the greatest string in a locale. */
+export function collectExtreme(site: Site, value: Typed, isDescending: boolean): Typed {
+  const orderBy = [{ isDescending, isNullFirst: false, ...toSortKey(value, site.translation) }]
+  const values = collect({ ...site, call: { ...site.call, isDistinct: true } }, value.node, orderBy)
+  return { node: postgres('ELEMENT', values, bigintOf(1)), type: value.type }
 }
 
 const joinStrings: Rule[2] = (site, given, separator) => {
@@ -120,7 +133,7 @@ function withinGroup(name: string, argumentCount: number, resultType?: PostgresT
     const values = collect(
       site,
       value.node,
-      [{ ...ordering, expression: toSortKey(value, translation) }],
+      [{ ...ordering, ...toSortKey(value, translation) }],
       not(isNull(value.node)),
     )
     return {

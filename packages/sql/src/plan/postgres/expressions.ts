@@ -1,6 +1,6 @@
 /** Types PostgreSQL's expressions, and writes them with the engine's. A form that is not listed here is rejected. */
-import { SqlError } from '../../errors.ts'
-import { callOf, type Expression, type ExpressionOf, findParts, stringOf } from '../../syntax/expression.ts'
+import { type Position, SqlError } from '../../errors.ts'
+import { callOf, type Expression, type ExpressionOf, findParts, integerOf, stringOf } from '../../syntax/expression.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import { isSubquery, type Subquery } from '../../syntax/postgres/parse-expression.ts'
 import {
@@ -14,6 +14,7 @@ import type { Call } from '../calls.ts'
 import { addInterval, applyOperator, findInterval, measureInterval } from './arithmetic.ts'
 import { buildArray, pickElement, searchArray } from './arrays.ts'
 import { changeCase } from './calls.ts'
+import { withDateForNow } from './current-date.ts'
 import type { FromScope } from './scope.ts'
 import { translateCall } from './translate-call.ts'
 import {
@@ -22,6 +23,7 @@ import {
   cast,
   coerce,
   emptyArrayOf,
+  findLocale,
   INT4,
   INT8,
   not,
@@ -45,6 +47,8 @@ export interface ExpressionContext {
   /** True if it has GROUP BY, so that each aggregate has a row. */
   readonly hasGroups: boolean
   countNodes(node: Expression): void
+  /** Returns the column that has the current date. */
+  today(position: Position | undefined): Expression
   translateSubquery(node: Subquery): Typed
 }
 
@@ -129,7 +133,8 @@ export class ExpressionTranslator {
         return this.#case(node)
       case 'call':
         if (isSubquery(node)) return this.#context.translateSubquery(node)
-        return this.#operator(node) ?? translateCall(node, { ...this.#context, translate: this.translate })
+        if (node.name === 'current_date') return { node: this.#context.today(node.position), type: { kind: 'date' } }
+        return this.#call(withDateForNow(node))
       case 'array':
         return buildArray(node.elements.map(this.translate), translation)
       case 'subscript':
@@ -137,6 +142,10 @@ export class ExpressionTranslator {
       default:
         throw rejectDifference('row', node.position)
     }
+  }
+
+  #call(node: Call): Typed {
+    return this.#operator(node) ?? translateCall(node, { ...this.#context, translate: this.translate })
   }
 
   #comparand(node: Expression): Typed {
@@ -156,7 +165,13 @@ export class ExpressionTranslator {
 
   compare(operator: ExpressionOf<'comparison'>['operator'], a: Typed, b: Typed): Expression {
     const isOrdered = /^[<>]=?$/.test(operator)
-    const [left, right] = unify([a, b], this.#translation, true).map((value) =>
+    const values = unify([a, b], this.#translation, true)
+    const locale = isOrdered ? findLocale(values[0]!.type, this.#translation) : undefined
+    if (locale !== undefined) {
+      const left = postgres('COLLATE', values[0]!.node, values[1]!.node, stringOf(locale))
+      return { kind: 'comparison', operator, left, right: integerOf(0), isStandard: true }
+    }
+    const [left, right] = values.map((value) =>
       isOrdered ? toSortable(value, this.#translation) : requireEquality(value),
     )
     return {

@@ -3,6 +3,7 @@ import type { DatabaseView } from '../../catalog/live-view.ts'
 import { type Position, SqlError } from '../../errors.ts'
 import { callOf, type Expression, integerOf } from '../../syntax/expression.ts'
 import {
+  DATE_ZONE_OPTION,
   type FlinkJoin,
   type FlinkQuery,
   type FlinkRelation,
@@ -12,18 +13,19 @@ import {
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import type { Subquery } from '../../syntax/postgres/parse-expression.ts'
 import { parsePostgresQuery, queryOf, selectFrom } from '../../syntax/postgres/parse-query.ts'
+import { findColumns } from '../columns.ts'
 import { choose, compare } from '../flink/casts.ts'
 import { allOf } from '../flink/rows.ts'
 import type { Planning } from '../planning.ts'
 import { hasAggregate } from './aggregates.ts'
 import { listConditions, type SelectedRows } from './correlation.ts'
 import { ExpressionTranslator } from './expressions.ts'
-import { clausesOver, columnOf, relationOf, selectOf } from './relations.ts'
+import { clausesOver, columnOf, joinOf, relationOf, selectOf } from './relations.ts'
 import { FromScope, type Relation, withNames } from './scope.ts'
 import { type RowLimits, type TranslatedSelect, translateSelect } from './select.ts'
 import { labelOf, type SourceTables } from './source-tables.ts'
 import { SubqueryJoins, toArrayAggregate } from './subqueries.ts'
-import { FALSE, not, requireEquality, TRUE, type Translation, type Typed, unify, warn } from './typed.ts'
+import { checkZone, FALSE, not, requireEquality, TRUE, type Translation, type Typed, unify, warn } from './typed.ts'
 import { findWindowCalls } from './windows.ts'
 
 export interface TranslatedQuery extends Relation, Pick<TranslatedSelect, 'grouped'> {
@@ -98,16 +100,18 @@ export class QueryTranslator {
 
   #select(select: FlinkSelect, limits: RowLimits, scope: FromScope, outer?: SelectedRows): TranslatedSelect {
     const filters = listFilters(select.where)
-    let isJoined = false
+    let today: Expression | undefined
     const expressions: ExpressionTranslator = new ExpressionTranslator({
       scope,
       translation: this.#translation,
       hasGroups: select.groupBy.length > 0,
       countNodes: (node) => this.#planning.countExpressions([node]),
-      translateSubquery: (node) => {
-        if (!isJoined) throw rejectDifference('subquery', node.position)
-        return this.#subquery(node, node.arguments.map(expressions.translate), rows, filters.includes(node))
+      today: (position) => {
+        today ??= this.#joinToday(rows)
+        return { ...today, position }
       },
+      translateSubquery: (node) =>
+        this.#subquery(node, node.arguments.map(expressions.translate), rows, filters.includes(node)),
     })
     const rows: OpenRows = { scope, from: this.#addRelation(select.from, scope), joins: [], where: undefined }
     for (const [index, join] of select.joins.entries()) {
@@ -117,10 +121,15 @@ export class QueryTranslator {
         throw rejectDifference('outerAfterCross', join.position)
       const [relation, links] = this.#addLateral(join, rows) ?? [this.#addRelation(join.relation, scope), []]
       const on = join.on ? expressions.condition(join.on) : this.#using(join, scope)
+      // The subqueries of ON have been joined with the left side.
+      const early = rows.joins
+        .flatMap((one) => (one.on ? findColumns(one.on) : []))
+        .find(({ source }) => source === relation.alias)
+      if (early !== undefined) throw rejectDifference('subquery', early.position ?? join.position)
+      if (/RIGHT|FULL/.test(join.type)) today = undefined
       scope.noteJoin(join.type, on)
       rows.joins.push({ ...join, relation, on: allOf([...links, ...(on ? [on] : [])]), using: [] })
     }
-    isJoined = true
     const where = select.where && expressions.condition(select.where)
     return translateSelect(select, limits, {
       rows: { ...rows, where },
@@ -128,6 +137,13 @@ export class QueryTranslator {
       expressions,
       translation: this.#translation,
     })
+  }
+
+  #joinToday({ scope, joins, from: { position } }: OpenRows): Expression {
+    const alias = scope.addLookup([])
+    const options = [{ name: DATE_ZONE_OPTION, value: checkZone(this.#translation.database.timeZone), position }]
+    joins.push(joinOf('LEFT', { kind: 'source', name: ONE_ROW, options, alias, position }, []))
+    return columnOf(alias, 0)
   }
 
   #subquery(node: Subquery, [operand]: readonly Typed[], outer: OpenRows, isFilter: boolean): Typed {

@@ -172,9 +172,7 @@ function translateParts(
   const orderBy = (isLimited || distinctOn ? orderings : []).flatMap((one) => {
     const value = readKey(one.expression, true)
     try {
-      return !isLimited && includesAll(distinctOn!, [value.node])
-        ? []
-        : { ...one, expression: toSortKey(value, translation) }
+      return !isLimited && includesAll(distinctOn!, [value.node]) ? [] : { ...one, ...toSortKey(value, translation) }
     } catch (error) {
       throw error instanceof SqlError ? error.at(one.expression.position) : error
     }

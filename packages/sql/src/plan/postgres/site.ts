@@ -20,12 +20,12 @@ export interface Site extends CallContext {
   windowed(call: Call): Call
 }
 
-/** The range of a function's number of arguments, and its translation. With `takesRows`, that reads the arguments itself. */
+/** The range of a function's number of arguments, and its translation. With `readsArguments`, that reads the arguments itself. */
 export type Rule = readonly [
   min: number,
   max: number,
   translate: (site: Site, ...values: Typed[]) => Typed,
-  takesRows?: true,
+  readsArguments?: true,
 ]
 
 export const ARGUMENTS_MAX = 100

@@ -16,7 +16,7 @@ export function translateCall(call: Call, context: CallContext): Typed {
   const { translate, translation } = context
   const rule = FUNCTIONS.get(name) ?? AGGREGATES.get(name) ?? WINDOW_FUNCTIONS.get(name)
   if (rule === undefined) {
-    const isVolatile = VOLATILE.test(name) || (name === 'age' && operands.length === 1)
+    const isVolatile = VOLATILE.test(name)
     // An argument such as now() is the cause that the user has to hear of.
     if (!isVolatile) for (const operand of operands) if (operand.kind === 'call') translate(operand)
     throw rejectDifference(isVolatile ? 'volatile' : 'other', position, `The function ${name}`)
@@ -35,15 +35,15 @@ export function translateCall(call: Call, context: CallContext): Typed {
     filter: call.filter && coerce(translate(call.filter), BOOL, translation).node,
     windowed: (inner) => ({ ...inner, position, ...(over && { over }) }),
   }
-  const [min, max, translateRule, takesRows] = rule
+  const [min, max, translateRule, readsArguments] = rule
   if (operands.length < min || operands.length > max) throw rejectArgument(site, `${operands.length} arguments`)
-  return translateRule(site, ...(takesRows ? [] : operands.map(translate)))
+  return translateRule(site, ...(readsArguments ? [] : operands.map(translate)))
 }
 
 function translateOver({ partitionBy, orderBy, frame }: Over, { translate, translation }: CallContext): Over {
   return {
     partitionBy: partitionBy.map((node) => requireEquality(unify([translate(node)], translation)[0]!)),
-    orderBy: orderBy.map((one) => ({ ...one, expression: toSortKey(translate(one.expression), translation) })),
+    orderBy: orderBy.map((one) => ({ ...one, ...toSortKey(translate(one.expression), translation) })),
     frame,
   }
 }

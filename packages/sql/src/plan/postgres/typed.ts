@@ -6,7 +6,7 @@ import { POSTGRES_PREFIX } from '../../functions/postgres/index.ts'
 import { checkJson } from '../../functions/postgres/json.ts'
 import { parseInteger, parseNumeric } from '../../functions/postgres/numbers.ts'
 import { convertTime } from '../../functions/postgres/times.ts'
-import { callOf, type Expression, integerOf, stringOf } from '../../syntax/expression.ts'
+import { callOf, type Expression, integerOf, type Ordering, stringOf } from '../../syntax/expression.ts'
 import { type CAVEATS, describeCaveat, rejectDifference } from '../../syntax/postgres/differences.ts'
 import { EvaluationError } from '../../types/evaluation-error.ts'
 import { microsOf, parseIsoTime, timeOf } from '../../types/postgres-time.ts'
@@ -309,10 +309,19 @@ export function sortsAsPostgres(type: PostgresType, { database }: Translation): 
   return type.kind !== 'enum' && type.kind !== 'opaque' && type.kind !== 'array'
 }
 
-/** Returns the expression of an ORDER BY. */
-export function toSortKey(given: Typed, translation: Translation): Expression {
+/** Returns the locale in which the engine can compare the values of a type as PostgreSQL does. */
+export function findLocale(type: PostgresType, { database: { icuLocale } }: Translation): string | undefined {
+  const isKnown = type.kind === 'text' && type.collation === undefined && icuLocale !== undefined
+  return isKnown && /^[a-z]{2,3}(-[A-Z]{2})?$/.test(icuLocale)
+    ? Intl.Collator.supportedLocalesOf(icuLocale)[0]
+    : undefined
+}
+
+/** Returns the parts of an ORDER BY that depend on the value. */
+export function toSortKey(given: Typed, translation: Translation): Pick<Ordering, 'expression' | 'locale'> {
   const [value] = unify([given], translation, true) as [Typed]
-  return value.type.kind === 'boolean' ? value.node : toSortable(value, translation)
+  const locale = findLocale(value.type, translation)
+  return { expression: value.type.kind === 'boolean' || locale ? value.node : toSortable(value, translation), locale }
 }
 
 /** Returns the value that a key of ORDER BY stands for. Two rows tie exactly if they are equal in it. */

@@ -52,11 +52,12 @@ export class WholeAggregate {
     )
     if (stray !== undefined)
       throw new SqlError('not-grouped', 'This column is neither in GROUP BY nor inside an aggregate.', stray)
-    this.#inner = decorrelate(
-      { ...rows, joins: rows.joins.filter((join) => !lookups.includes(join)) },
-      aggregates,
-      outer,
+    // The current date can be used on both levels.
+    const inside = [...aggregates, rows.where ?? TRUE, ...rows.joins.map(({ on }) => on ?? TRUE)].flatMap(findColumns)
+    const joins = rows.joins.filter(
+      (join) => !lookups.includes(join) || inside.some(({ source }) => source === join.relation.alias),
     )
+    this.#inner = decorrelate({ ...rows, joins }, aggregates, outer)
     this.#rows = rows
     this.#outer = outer
     this.#outputs = outputs

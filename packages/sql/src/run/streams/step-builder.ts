@@ -210,7 +210,7 @@ export class StepBuilder {
     const table =
       step.kind === 'copy'
         ? buildSyncedTable(step, { topic, synced: synced! }, records, this.#environment)
-        : buildOneRow(step, records)
+        : buildOneRow(step, records, this.#environment)
     this.#syncTopics.set(topic, records)
     this.#syncTables.set(step.name, table)
     return table

@@ -5,6 +5,7 @@ import { type Change, fromChanges, inOrder } from '@ottla/streams/internal/chang
 import { findGrowingStore, type StepOf } from '../../catalog/query-plan.ts'
 import { compileProjection } from '../../expressions/compile.ts'
 import { isEqualValue } from '../../types/compare.ts'
+import { comparatorInOrder } from '../../types/sort-order.ts'
 import type { Row, Value } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
 import type { RecordKey } from '../record-key.ts'
@@ -93,6 +94,15 @@ class Partitions {
     if (added !== null) put(added, added)
   }
 
+  /** The store has strings in the order of their code units, and not in that of a locale. */
+  #sort(entries: Stored[]): void {
+    const comparators = this.#step.orderBy.map((key) => comparatorInOrder(key.type, key))
+    const values = new Map(entries.map((one) => [one, this.#sortValuesOf(one[1][0]!)]))
+    entries.sort((a, b) =>
+      comparators.reduce((result, compare, at) => result || compare(values.get(a)![at]!, values.get(b)![at]!), 0),
+    )
+  }
+
   /** Yields the changes of a partition's results. The deletes come last, so that a row that has moved is never missing. */
   *compute(partition: Row): Iterable<Result> {
     const [kept, deleted]: [Stored[], Stored[]] = [[], []]
@@ -103,6 +113,7 @@ class Partitions {
           `A partition of a window function has more than ${PARTITION_ROWS_MAX} rows. Add PARTITION BY, or apply the function in a view of the target database.`,
         )
     }
+    if (this.#step.orderBy.some(({ locale }) => locale)) this.#sort(kept)
     const sorted = sortedRowsOf(
       kept.map(([, [row]]) => row!),
       this.#sortValuesOf,

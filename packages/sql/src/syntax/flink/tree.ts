@@ -18,6 +18,8 @@ export interface FlinkQuery {
 
 /** The name of the source of a live view's SELECT without FROM. No table can have it. */
 export const ONE_ROW = ''
+/** The option of that source with which its row has the current date. Its value is the time zone. */
+export const DATE_ZONE_OPTION = 'zone'
 
 export interface FlinkSelect {
   readonly position: Position

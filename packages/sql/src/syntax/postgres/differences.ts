@@ -3,7 +3,7 @@ import { type Position, SqlError } from '../../errors.ts'
 
 export const DIFFERENCES = {
   subquery: [
-    'A subquery in ON, or one that is compared with an aggregate by IN, ANY or ALL',
+    'A subquery in ON that uses the joined table, or one that is compared with an aggregate by IN, ANY or ALL',
     'Compute the rest in a subquery of FROM, and use this one in the SELECT or WHERE around that.',
   ],
   correlation: [
@@ -43,11 +43,11 @@ export const DIFFERENCES = {
     'Write it as a subquery that selects the columns that are used.',
   ],
   volatile: [
-    'The current time, a random value or the session',
-    'The result would change without any change of a row. Select the other columns, and apply it in a view of the target database.',
+    'The current time of day, a random value or the session',
+    'The result would change all the time, without any change of a row. Select the other columns, and apply it in a view of the target database. If whole days will do, use CURRENT_DATE.',
   ],
   collation: [
-    'The order of strings in a collation other than C, or the order of an enum',
+    "The order of an enum, or of strings in a collation other than C or the database's ICU locale",
     'Select the rows, and order them in a view of the target database. If the order of their bytes will do, write x::text COLLATE "C".',
   ],
   equality: [

@@ -24,7 +24,7 @@ const NEGATIONS: Readonly<Record<Operator, Operator>> = {
 
 export const isSubquery = (node: Expression): node is Subquery => 'query' in node
 
-const VOLATILE = /^(CURRENT_(TIMESTAMP|DATE|TIME|USER|ROLE|SCHEMA)|LOCALTIME(STAMP)?|SESSION_USER)$/
+const VOLATILE = /^(CURRENT_(TIME|USER|ROLE|SCHEMA)|LOCALTIME(STAMP)?|SESSION_USER)$/
 const OTHER_OPERATORS = ['~', '~*', '!~', '!~*', '#>', '#>>', '@>', '<@', '&&', '^', '?', '&', '|']
 const TYPED_LITERALS = ['DATE', 'TIMESTAMP', 'TIMESTAMPTZ', 'TIME', 'INTERVAL']
 
@@ -158,6 +158,8 @@ export class PostgresExpressions extends FlinkExpressions {
       throw rejectDifference('row', position)
     if (this.#isAtQuery(0)) return this.#subquery('SELECT')
     if (kind === 'word' && ['EXISTS', 'SELECT', 'WITH'].includes(value)) throw rejectDifference('subquery', position)
+    if (tokens.accept('CURRENT_DATE')) return callOf('current_date')
+    if (tokens.accept('CURRENT_TIMESTAMP')) return callOf('now')
     if (kind === 'word' && VOLATILE.test(value)) throw rejectDifference('volatile', position, value)
     if (kind === 'word' && TYPED_LITERALS.includes(value) && tokens.peek(1).kind === 'string') {
       const type = this.#type()
