@@ -1,6 +1,7 @@
 export { RETRIED_TOPIC_HEADER } from './consumer/records/dead-letters.ts'
 export { createRoundingCheck } from './serde/lost-digits.ts'
 export { contextOf, type Strictness } from './serde/strictness.ts'
+export { findStringReader } from './serde/text.ts'
 export { withStrictCheck, withValidator } from './serde/validation/validated-serde.ts'
 export { listChangelogOwners, RESTORED_HEADER } from './service-state.ts'
 export { listStreamsOwners } from './streams-topics.ts'

@@ -1,3 +1,4 @@
+import { bufferOf } from '@ottla/platform'
 import type { DefaultsTables } from '@ottla/platform/internal/defaults'
 import { applyDefaults } from '../config/other-defaults.ts'
 import { describeMisspeltOptions } from '../config/unknown-options.ts'
@@ -11,26 +12,45 @@ import { withValidator } from './validation/validated-serde.ts'
 const decoder = new TextDecoder()
 /** Up to this length, V8 copies concatenated strings into one, and that is faster than a call to the native decoder. */
 const SHORT_BYTES_MAX = 12
+const BYTE_ORDER_MARK_START = 0xef
 
 function decode(bytes: Uint8Array): string {
-  return (bytes.length <= SHORT_BYTES_MAX ? decodeAscii(bytes) : undefined) ?? decoder.decode(bytes)
+  return (bytes.length <= SHORT_BYTES_MAX ? decodeAscii(bytes, 0, bytes.length) : undefined) ?? decoder.decode(bytes)
 }
 
 /** Returns `undefined` if a byte is not ASCII. */
-function decodeAscii(bytes: Uint8Array): string | undefined {
-  const { length } = bytes
+function decodeAscii(bytes: Uint8Array, start: number, end: number): string | undefined {
   let text = ''
   let bits = 0
-  let at = 0
-  for (; at + 4 <= length; at += 4) {
+  let at = start
+  for (; at + 4 <= end; at += 4) {
     bits |= bytes[at]! | bytes[at + 1]! | bytes[at + 2]! | bytes[at + 3]!
     text += String.fromCharCode(bytes[at]!, bytes[at + 1]!, bytes[at + 2]!, bytes[at + 3]!)
   }
-  for (; at < length; at += 1) {
+  for (; at < end; at += 1) {
     bits |= bytes[at]!
     text += String.fromCharCode(bytes[at]!)
   }
   return bits < 0x80 ? text : undefined
+}
+
+const batchBuffers = new WeakMap<Uint8Array, Buffer>()
+
+/** Reads a range of a batch without creating a view of it. Returns `undefined` for a string that it leaves to `decode`. */
+function decodeAt(bytes: Uint8Array, start: number, end: number): string | undefined {
+  if (end - start <= SHORT_BYTES_MAX) return decodeAscii(bytes, start, end)
+  if (bytes[start] === BYTE_ORDER_MARK_START) return undefined
+  let buffer = batchBuffers.get(bytes)
+  if (buffer === undefined) {
+    buffer = bufferOf(bytes)
+    batchBuffers.set(bytes, buffer)
+  }
+  return buffer.toString(undefined, start, end)
+}
+
+/** Returns a faster way to read from a batch if the serde reads as `string()` does. A copy of that may have its own `deserialize`. */
+export function findStringReader(serde: Pick<Serde<unknown>, 'deserialize'>): typeof decodeAt | undefined {
+  return serde.deserialize === decode ? decodeAt : undefined
 }
 
 /** A serde for UTF-8 strings, compatible with Kafka's StringSerializer. Reading drops a leading byte order mark. */

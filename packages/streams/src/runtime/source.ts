@@ -1,5 +1,5 @@
 import { isTransientFailure, type SerdeContext, TransientError } from '@ottla/client'
-import { contextOf } from '@ottla/client/internal'
+import { contextOf, findStringReader } from '@ottla/client/internal'
 import { messageOf } from '@ottla/platform'
 import { isPromise, type MaybePromise } from '../maybe-promise.ts'
 import { notSynchronous } from '../operators/synchronous.ts'
@@ -20,6 +20,8 @@ export class Source {
   readonly #task: TaskWork
   readonly #key: InPlaceSerde<unknown>
   readonly #value: InPlaceSerde<unknown>
+  readonly #readKeyAt: InPlaceSerde<unknown>['deserializeAt']
+  readonly #readValueAt: InPlaceSerde<unknown>['deserializeAt']
   readonly #keyContext: SerdeContext
   readonly #valueContext: SerdeContext
   readonly #timestamps: TimestampExtractor
@@ -31,6 +33,8 @@ export class Source {
     this.#task = task
     this.#key = node.key
     this.#value = node.value
+    this.#readKeyAt = this.#key.deserializeAt?.bind(this.#key) ?? findStringReader(this.#key)
+    this.#readValueAt = this.#value.deserializeAt?.bind(this.#value) ?? findStringReader(this.#value)
     const internal = task.isInternalTopic(topic) && { isInternal: true }
     this.#keyContext = { ...contextOf(topic, 'key', task.settings), ...internal }
     this.#valueContext = { ...contextOf(topic, 'value', task.settings), ...internal }
@@ -58,8 +62,8 @@ export class Source {
     try {
       if (bare instanceof InputRecord) {
         const { cursor, keyPosition, keySize, valuePosition, valueSize } = bare
-        if (keySize >= 0) key = this.#key.deserializeAt?.(cursor.bytes, keyPosition, keyPosition + keySize)
-        if (valueSize >= 0) value = this.#value.deserializeAt?.(cursor.bytes, valuePosition, valuePosition + valueSize)
+        if (keySize >= 0) key = this.#readKeyAt?.(cursor.bytes, keyPosition, keyPosition + keySize)
+        if (valueSize >= 0) value = this.#readValueAt?.(cursor.bytes, valuePosition, valuePosition + valueSize)
       }
       if (value === undefined) {
         const bytes = bare.value
