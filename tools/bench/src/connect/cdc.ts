@@ -12,7 +12,7 @@ import {
   ottlaConnect,
   ToolError,
 } from '@ottla/rig'
-import { type CommonOptions, inTurn } from '../options.ts'
+import { type CommonOptions, inTurn, programOf } from '../options.ts'
 import type { Column, Measures, Round } from '../report.ts'
 import { type CapturedDatabase, cdcDatabases, cdcParts, type Part } from './cdc-databases.ts'
 
@@ -60,10 +60,9 @@ interface Stage {
   readonly client: Client
 }
 
-/** Benchmarks change data capture. With `--peer kafka`, Debezium runs in Kafka Connect on the same data. */
+/** Benchmarks change data capture. With `--peer kafka`, Debezium runs in Kafka Connect on the same data. Another peer is a build's worker. */
 export async function benchCdc(options: CdcOptions, onRound: (round: Round) => void): Promise<void> {
-  if (options.bootstrap !== undefined || (options.peer ?? 'kafka') !== 'kafka')
-    throw new ToolError('cdc starts its own broker, and its only peer is kafka')
+  if (options.bootstrap !== undefined) throw new ToolError('cdc starts its own broker and takes no --bootstrap')
   const database: CapturedDatabase<Server> = cdcDatabases[options.database]
   const contenders = await contendersOf(options)
   const server = await database.start()
@@ -97,6 +96,10 @@ async function contendersOf({
   const limit = heapMb === undefined ? [] : [`--max-old-space-size=${heapMb}`]
   const first = { name: 'ottla', program: { ...own, args: [...limit, ...own.args] }, settings: {} }
   if (peer === undefined) return [first]
+  if (peer !== 'kafka') {
+    const args = [...limit, programOf(peer), ...own.args.slice(1)]
+    return [first, { name: 'peer', program: { ...own, args }, settings: {} }]
+  }
   const settings = {
     'plugin.path': await debeziumPluginPath(cdcDatabases[database].debeziumConnector, debeziumVersion),
   }
