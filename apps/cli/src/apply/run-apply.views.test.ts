@@ -107,6 +107,8 @@ describe.skipIf(!findPostgres() || !findMariadb())(
       )
       await edit(query)
       await site.postgres.sql('shop_out', 'DROP TABLE revenue')
+      expect(await edit(query)).toContain('rows: computed again')
+      await site.postgres.sql('shop_out', 'DROP TABLE revenue')
       await site.postgres.sql('shop', 'UPDATE rates SET rate = 2')
       await eventually(async () => expect((await site.plan(fileOf(query))).out).toContain('its copy lacks rows'))
       await edit(query)
@@ -148,6 +150,38 @@ describe.skipIf(!findPostgres() || !findMariadb())(
         ]),
       )
       expect((await site.lookUp('SELECT * FROM tagged;')).err).toContain('It has no key')
+    })
+
+    test('a view that orders an enum stops when its labels change, and a type that the target lacks can be added', async () => {
+      const { from, to } = await site.createDatabases(
+        'desk',
+        `CREATE EXTENSION citext; CREATE TYPE urgency AS ENUM ('low', 'high'); CREATE TYPE reversed AS ENUM ('high', 'low');
+        CREATE TABLE tickets (id int PRIMARY KEY, urgency urgency, mail citext); INSERT INTO tickets VALUES (1, 'low', 'A'), (2, 'high', 'b')`,
+      )
+      const query = "SELECT id, mail FROM tickets WHERE urgency >= 'high'"
+      const file = { syncs: { desk: { from } }, views: { urgent: { to, query } } }
+      const repair = async (migration: string) => {
+        await site.postgres.sql('desk', migration)
+        await eventually(async () => expect(await site.health()).toMatch(/stopped: query VIEW_URGENT.*label/))
+        await site.apply(file)
+        return site.expectEqual('desk', 'urgent', query)
+      }
+      await site.apply(file)
+      await eventually(async () =>
+        expect((await site.plan(file)).err).toContain('create the extension there, drop the table'),
+      )
+      await site.postgres.sql('desk_out', 'CREATE EXTENSION citext; DROP TABLE urgent')
+      await site.apply(file)
+      expect(await site.expectEqual('desk', 'urgent', query)).toHaveLength(1)
+      expect(await site.postgres.sql('desk_out', "SELECT id FROM urgent WHERE mail = 'B'")).toEqual(['2'])
+      await eventually(async () => expect((await site.plan(file)).err).not.toContain('extension'))
+
+      await site.postgres.sql('desk', "ALTER TYPE urgency ADD VALUE 'fire'")
+      expect(await repair("INSERT INTO tickets VALUES (3, 'fire', 'c')")).toHaveLength(2)
+      await site.postgres.sql('desk', 'DELETE FROM tickets WHERE id = 3')
+      expect(
+        await repair('ALTER TABLE tickets ALTER urgency TYPE reversed USING urgency::text::reversed'),
+      ).toHaveLength(2)
     })
 
     test('a file declares a replica, and a view on it', async () => {

@@ -193,6 +193,8 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
       `($.u = ${UUIDS[0]!.toUpperCase()})`,
       '($.u < $.u)',
       "($.pad = 'x ')",
+      "($.e > 'sad')",
+      "(greatest($.e, 'sad'::mood) <= $.e)",
       "($.pad IN ('x', 'y'))",
       "($.pad LIKE 'x')",
       "($.clock < '02:30')",
@@ -260,6 +262,7 @@ const AGGREGATES = [
     'sum(NUM) FILTER (WHERE BOOL)',
     'coalesce(sum(NUM), 0) / count(*)',
     'stddev(INT)',
+    'max($.e)',
     'var_pop($.n)',
     `string_agg(DISTINCT TEXT COLLATE "C", ', ')`,
     'array_agg(DISTINCT INT) FILTER (WHERE BOOL)',
@@ -296,7 +299,7 @@ const SHAPES = [
   `SELECT k, json_agg(x ORDER BY id)::text AS all_rows, ARRAY(SELECT c.i FROM c WHERE c.k = x.k ORDER BY c.id) AS others
     FROM (SELECT id, k, s, t, j FROM b) x GROUP BY k`,
   // Window functions
-  `SELECT id, row_number() OVER w AS a, rank() OVER (ORDER BY INT DESC) AS b, dense_rank() OVER (PARTITION BY e ORDER BY i) AS c, ntile(4) OVER w AS d,
+  `SELECT id, row_number() OVER w AS a, rank() OVER (ORDER BY INT DESC) AS b, dense_rank() OVER (PARTITION BY y ORDER BY e, i) AS c, ntile(4) OVER w AS d,
     percent_rank() OVER (PARTITION BY e ORDER BY i) AS e, cume_dist() OVER (ORDER BY y) AS f, lag(TEXT) OVER w AS g, lead(n, 2, 0) OVER w AS h,
     first_value(j) OVER w AS i, last_value(i) OVER (ORDER BY id ROWS BETWEEN CURRENT ROW AND 2 FOLLOWING) AS j, sum(NUM) OVER (ORDER BY k) AS k,
     avg(INT) OVER (ORDER BY id ROWS 2 PRECEDING) AS l, count(*) FILTER (WHERE BOOL) OVER () AS m, max(TZ) OVER (PARTITION BY k) AS n, t - lag(t) OVER w AS o

@@ -17,6 +17,7 @@ const TABLES = `WITH RECURSIVE typed (owner, number, name, type, modifier, colla
   described AS (SELECT owner, json_agg(json_strip_nulls(json_build_object('name', name,
       'type', CASE WHEN typtype = 'e' THEN 'enum' WHEN to_json(l) ->> 'collisdeterministic' = 'false' THEN 'text in a nondeterministic collation'
         WHEN typname = 'varchar' THEN 'text' ELSE format_type(type, modifier) END,
+      'labels', (SELECT json_agg(enumlabel ORDER BY enumsortorder) FROM pg_enum WHERE enumtypid = t.oid),
       'collation', CASE WHEN collname IN ('C', 'POSIX') THEN 'C' WHEN collname <> 'default' THEN 'other' END)) ORDER BY number) AS list
     FROM typed JOIN pg_type t ON t.oid = type AND typtype <> 'd' LEFT JOIN pg_collation l ON l.oid = collated GROUP BY owner)
   SELECT json_strip_nulls(json_build_object('schema', nspname, 'name', relname, 'columns', coalesce(list, '[]'),

@@ -12,6 +12,7 @@ export interface ViewColumn {
 export interface SyncedTable {
   /** Such as `public.orders`. */
   readonly label: string
+  /** An enum has its labels only if the view relies on the order of an enum. */
   readonly columns: readonly ViewColumn[]
   /** Set if the query relies on this primary key. */
   readonly key?: readonly string[] | undefined
@@ -56,7 +57,12 @@ export interface DatabaseTable {
   readonly name: string
   readonly topic: string
   readonly key: readonly string[]
-  readonly columns: readonly { readonly name: string; readonly type: string; readonly collation?: 'C' | 'other' }[]
+  readonly columns: readonly {
+    readonly name: string
+    readonly type: string
+    readonly collation?: 'C' | 'other'
+    readonly labels?: readonly string[]
+  }[]
   /** Why a view cannot read it. */
   readonly problem?: string
   readonly start?: number

@@ -26,7 +26,9 @@ function parseViewRequest({ name: sqlName, request: json }: ViewStatement): View
       ...[name, sync, query, placeholder, database.timeZone, ...key, ...database.searchPath, ...database.enums],
       ...tables.flatMap((table) => [table.schema, table.name, table.topic, ...table.key]),
       ...views.flatMap((view) => [view.schema, view.name, view.definition]),
-      ...tables.flatMap(({ columns }) => columns.flatMap((column) => [column.name, column.type])),
+      ...tables.flatMap(({ columns }) =>
+        columns.flatMap((column) => [column.name, column.type, column.labels ?? []].flat()),
+      ),
     ]
     if (texts.some((text) => typeof text !== 'string')) throw new TypeError('a name or a text is not a string')
     if (!/^[a-z_][a-z\d_]{0,49}$/.test(name) || toSqlName(name) !== sqlName)

@@ -10,7 +10,9 @@ export type PostgresType =
   | { readonly kind: 'numeric'; readonly scale: number; readonly minScale?: number | undefined }
   | { readonly kind: 'text'; readonly collation?: 'C' | 'other' | undefined }
   // A time is a string of a fixed width, which holds microseconds and sorts as the times do.
-  | { readonly kind: TimeKind | 'time' | 'double' | 'real' | 'boolean' | 'uuid' | 'enum' }
+  | { readonly kind: TimeKind | 'time' | 'double' | 'real' | 'boolean' | 'uuid' }
+  // The labels are in their order. A cast from a string does not know them.
+  | { readonly kind: 'enum'; readonly labels?: readonly string[] | undefined }
   // The values of an opaque type are strings that a view only passes on.
   | { readonly kind: 'opaque'; readonly name: string }
   | { readonly kind: 'array'; readonly element: PostgresType }

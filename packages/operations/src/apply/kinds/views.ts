@@ -1,4 +1,5 @@
-import { messageOf } from '@ottla/platform'
+import { messageOf, sleepOn } from '@ottla/platform'
+import { InputError } from '@ottla/record-io'
 import { readTableOffsets, stopConnector } from '../../sync-reads.ts'
 import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Services, type Step } from '../adapter.ts'
 import {
@@ -44,6 +45,10 @@ interface PlannedView {
   readonly preview: Preview
   readonly ends: ReadonlyMap<string, number>
   readonly sink: { readonly current: Settings | undefined; readonly wanted: Settings | undefined }
+  /** The URL of its target. */
+  readonly to: string | undefined
+  /** Whether its copy has text for a type that the target did not have. */
+  readonly lacksType: boolean
   /** Why its copy in the target lacks rows. */
   readonly copyProblem: string | undefined
   readonly target: { readonly problems: readonly string[]; readonly hasTable: boolean } | undefined
@@ -66,6 +71,11 @@ type Work = Change | string
 
 /** A view's sink logs in to the brokers as its sync does. */
 const LOGIN_SETTING = /^(producer|consumer|admin)\.override\.(sasl|security|ssl)\./
+
+const LACKS_TYPE =
+  'a column is text in the target, which lacks its type; create the extension there, drop the table of the view, and run apply again'
+const POLL_MS = 250
+const TABLE_WAIT_MS = 120_000
 
 const labelOf = ({ schema, name }: TableName) => `${schema}.${name}`
 const sqlNameOf = (view: string) => quoteName(view.toUpperCase())
@@ -107,6 +117,7 @@ export const views: Adapter<ViewsState, Work> = {
       if (state.problem !== undefined) return []
       const { preview, sink, copyProblem, target } = state.planned
       const { current } = preview
+      if (state.planned.lacksType) findings.warn(at, `view ${name}: ${LACKS_TYPE}`)
       const [isNewSink, stop] = [sink.wanted && !sink.current, current?.problem ?? copyProblem]
       const builds = !current?.isSame || stop !== undefined || isNewSink === true
       const differences: Difference[] = []
@@ -169,7 +180,7 @@ export const views: Adapter<ViewsState, Work> = {
     )
     await inTurn(
       started,
-      async ({ name, work }) => (typeof work === 'string' ? undefined : untilRebuilt(services, name.toUpperCase())),
+      async ({ name, work }) => (typeof work === 'string' ? undefined : awaitView(services, name, work)),
       report,
     )
   },
@@ -217,7 +228,10 @@ async function planView(services: Services, declaration: Declaration, name: stri
   const isMoved =
     wanted !== undefined && wanted['connection.url']!.split('?')[0] !== current?.['connection.url']?.split('?')[0]
   const isChanged = to !== undefined && listChangedSettings(current ?? {}, wanted!).length > 0
-  const inspected = isChanged ? await databases.inspectViewTarget(name, to) : undefined
+  const inspected = to === undefined ? undefined : await databases.inspectViewTarget(name, to)
+  // The sink notices that only after some seconds.
+  const isDropped =
+    !isChanged && inspected?.hasTable === false && inspected.problems.length === 0 && !preview.current?.phase
   const gaps =
     current && wanted ? [...(await connect.stoppedTables(connector)), ...(await connect.gaps(connector))] : []
   const lost = gaps.find(({ code, isCertain }) => isCertain && code !== 'TABLE_BLOCKED' && code !== 'TYPE_REPLACED')
@@ -229,8 +243,10 @@ async function planView(services: Services, declaration: Declaration, name: stri
       used.map(({ topic }) => topic),
     ),
     sink: { current, wanted },
-    copyProblem: lost && `its copy lacks rows: ${lost.message}`,
-    target: inspected && { ...inspected, hasTable: inspected.hasTable && isMoved },
+    to,
+    copyProblem: lost ? `its copy lacks rows: ${lost.message}` : isDropped ? 'the target lacks its table' : undefined,
+    lacksType: gaps.some(({ code }) => code === 'TYPE_REPLACED'),
+    target: isChanged ? { ...inspected!, hasTable: inspected!.hasTable && isMoved } : undefined,
   }
 }
 
@@ -275,6 +291,20 @@ async function startView(
   if (changesSink && sink.wanted === undefined) await connect.delete(connector)
   else if (changesSink)
     await (sink.current ? connect.configure(connector, sink.wanted!) : connect.create(connector, sink.wanted!))
+}
+
+/** Waits for the table in the target too, because the next plan would take a missing one for dropped. */
+async function awaitView(services: Services, name: string, { to, request }: Change): Promise<void> {
+  await untilRebuilt(services, name.toUpperCase())
+  const { clock } = services.client
+  const deadlineMs = clock.now() + TABLE_WAIT_MS
+  while (to !== undefined && !(await services.databases!.inspectViewTarget(name, to)).hasTable) {
+    if (clock.now() > deadlineMs)
+      throw new InputError(
+        `the connector ${viewSinkOf(request.sync, name)} has not created its table in the target; ottla cluster health --services shows why`,
+      )
+    await sleepOn(clock, POLL_MS)
+  }
 }
 
 /** A later view of this name has a new topic, so the sink's offsets go too. */

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { EvaluationError } from '../../types/evaluation-error.ts'
+import { EvaluationError, quoteExcerpt } from '../../types/evaluation-error.ts'
 import type { Int64 } from '../../types/integer-math.ts'
 import { collatorFor } from '../../types/sort-order.ts'
 import { lenient, scalar, strict } from '../definition.ts'
@@ -124,6 +124,27 @@ export const POSTGRES_STRING_FUNCTIONS = [
     'Fills or cuts to a length.',
     strict('text STRING, length BIGINT, filler STRING, isLeft BOOLEAN', 'STRING', pad),
   ),
+  scalar('ENUM_POSITION', 'Returns the position of a label.', {
+    parameters: 'label STRING, CONST labels STRING',
+    returns: 'BIGINT',
+    create({ constants: [json] }) {
+      const labels = JSON.parse(json as string) as string[]
+      return (label: string) => {
+        if (labels.includes(label)) return labels.indexOf(label)
+        throw new EvaluationError(
+          `The enum's label ${quoteExcerpt(label)} is new, so its place in the order is not known.`,
+        )
+      }
+    },
+  }),
+  scalar('ENUM_LABEL', 'Reverses ENUM_POSITION.', {
+    parameters: 'position BIGINT, CONST labels STRING',
+    returns: 'STRING',
+    create({ constants: [json] }) {
+      const labels = JSON.parse(json as string) as string[]
+      return (position: number) => labels[position]!
+    },
+  }),
   scalar('COLLATE', 'Returns a number whose sign says which string is greater in an ICU locale.', {
     parameters: 'a STRING, b STRING, CONST locale STRING',
     returns: 'INT',

@@ -283,7 +283,7 @@ export class ExpressionTranslator {
     if (translation.database.enums.includes(name) && ['unknown', 'enum', 'text'].includes(value.type.kind))
       return {
         node: coerce(value, value.type.kind === 'enum' ? value.type : TEXT, translation).node,
-        type: { kind: 'enum' },
+        type: value.type.kind === 'enum' ? value.type : { kind: 'enum' },
       }
     throw rejectDifference('other', undefined, `The type ${name}`)
   }

@@ -54,7 +54,6 @@ describe('the plan of a live view', () => {
     ['SELECT DISTINCT ON (id) name FROM users ORDER BY id, name', 'COLLATE "C"'],
     ["SELECT id, string_agg(name, ',' ORDER BY name) FROM users GROUP BY id", 'COLLATE "C"'],
     ['SELECT id, max(name) FROM users GROUP BY id', 'COLLATE "C"'],
-    ['SELECT id FROM users WHERE "Mood" < \'ok\'', 'The order of an enum'],
     ['SELECT mood FROM users', 'Did you mean "Mood"?'],
     ["SELECT id FROM users WHERE name ~ 'a'", 'The operator ~'],
     ['SELECT * FROM users', 'The type bytea of users.tags'],

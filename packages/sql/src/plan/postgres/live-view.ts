@@ -8,7 +8,7 @@ import type { Step } from '../../catalog/query-plan.ts'
 import type { Source } from '../../catalog/source.ts'
 import { SqlError } from '../../errors.ts'
 import { parsePostgresQuery } from '../../syntax/postgres/parse-query.ts'
-import { storedTypeOf } from '../../types/postgres-type.ts'
+import { type PostgresType, storedTypeOf } from '../../types/postgres-type.ts'
 import type { PlanContext } from '../context.ts'
 import { projectRows, type Rows } from '../flink/rows.ts'
 import { planFlinkQuery } from '../flink/select.ts'
@@ -61,7 +61,7 @@ function quoteQuery({ problem, position, hint }: SqlError, { query }: ViewReques
 
 function plan(request: ViewRequest, context: PlanContext): PlannedView {
   const { name, sync, database } = request
-  const translation: Translation = { database, warnings: [], pinsIntegers: false }
+  const translation: Translation = { database, warnings: [], pinsIntegers: false, ordersEnums: false }
   const tables = new SourceTables(request)
   const translator = new QueryTranslator(
     tables,
@@ -73,7 +73,7 @@ function plan(request: ViewRequest, context: PlanContext): PlannedView {
   const types = translated.names.map((_, index) => translated.typeAt(index))
   const columns = types.map((type, index) => ({
     name: translated.names[index]!,
-    type: type.kind === 'duration' ? INTERVAL : type,
+    type: type.kind === 'duration' ? INTERVAL : withoutLabels(type),
   }))
   checkColumns(columns)
   const keyIndexes = chooseKey(request.key, translated)
@@ -182,7 +182,18 @@ function withKey(rows: Rows, indexes: readonly number[], planning: Planning): Ro
   return hasKey || keys.length === 0 ? rows : regroup(rows, keys, planning)
 }
 
-function toInput(table: DatabaseTable, use: TableUse, request: ViewRequest, { pinsIntegers }: Translation): Source {
+/** A new label must change neither the fingerprint nor the result of a view that does not order it. */
+function withoutLabels(type: PostgresType): PostgresType {
+  if (type.kind === 'array') return { ...type, element: withoutLabels(type.element) }
+  return type.kind === 'enum' ? { kind: 'enum' } : type
+}
+
+function toInput(
+  table: DatabaseTable,
+  use: TableUse,
+  request: ViewRequest,
+  { pinsIntegers, ordersEnums }: Translation,
+): Source {
   const used = [...use.columns]
   return {
     name: labelOf(table),
@@ -196,7 +207,10 @@ function toInput(table: DatabaseTable, use: TableUse, request: ViewRequest, { pi
     statement: '',
     synced: {
       label: labelOf(table),
-      columns: used.map(([index, type]) => ({ name: table.columns[index]!.name, type })),
+      columns: used.map(([index, type]) => ({
+        name: table.columns[index]!.name,
+        type: ordersEnums ? type : withoutLabels(type),
+      })),
       key: use.reliesOnKey ? table.key : undefined,
       pinsIntegers,
       placeholder: request.placeholder,

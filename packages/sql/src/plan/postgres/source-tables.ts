@@ -52,8 +52,8 @@ export class SourceTables {
       names,
       key,
       typeAt(index) {
-        const { name, type: declared, collation } = table.columns[index]!
-        const parsed = parsePostgresType(declared)
+        const { name, type: declared, collation, labels } = table.columns[index]!
+        const parsed = labels ? ({ kind: 'enum', labels } as const) : parsePostgresType(declared)
         if (parsed === undefined)
           throw rejectDifference('other', undefined, `The type ${declared} of ${table.name}.${name}`)
         const collate = (one: PostgresType): PostgresType =>

@@ -36,6 +36,7 @@ export interface Translation {
   readonly database: DatabaseFacts
   readonly warnings: SqlError[]
   pinsIntegers: boolean
+  ordersEnums: boolean
 }
 
 export function warn({ warnings }: Translation, kind: keyof typeof CAVEATS, position: Position | undefined): void {
@@ -203,6 +204,7 @@ export function unify(given: readonly Typed[], translation: Translation, isOpera
     }
   } else if (type.kind === 'integer') type = widerInteger(known)
   else if (type.kind === 'text') type = textOf(known)
+  else if (type.kind === 'enum') type = known.find((one) => one.kind === 'enum' && one.labels) ?? type
   else if (type.kind === 'opaque' && known.some((one) => formatPostgresType(one) !== formatPostgresType(type)))
     throw rejectDifference('other', undefined, `Mixing ${known.map(formatPostgresType).join(' and ')}`)
   return values.map((value) => ({ node: coerce(value, type, translation).node, type }))
@@ -298,15 +300,19 @@ export function cast(value: Typed, to: PostgresType, translation: Translation): 
 
 /** Returns an expression that the engine sorts as PostgreSQL sorts the value. */
 export function toSortable({ node, type }: Typed, translation: Translation): Expression {
-  if (sortsAsPostgres(type, translation) && type.kind !== 'boolean')
-    return type.kind === 'text' ? postgres('TO_SORTABLE', node) : node
-  if (type.kind === 'text' || type.kind === 'enum') throw rejectDifference('collation', undefined)
-  throw rejectDifference('other', undefined, `The order of ${formatPostgresType(type)} values`)
+  if (!sortsAsPostgres(type, translation) || type.kind === 'boolean') {
+    if (type.kind === 'text') throw rejectDifference('collation', undefined)
+    throw rejectDifference('other', undefined, `The order of these ${formatPostgresType(type)} values`)
+  }
+  if (type.kind !== 'enum') return type.kind === 'text' ? postgres('TO_SORTABLE', node) : node
+  translation.ordersEnums = true
+  return postgres('ENUM_POSITION', node, stringOf(JSON.stringify(type.labels)))
 }
 
 export function sortsAsPostgres(type: PostgresType, { database }: Translation): boolean {
   if (type.kind === 'text') return type.collation === 'C' || (type.collation === undefined && database.sortsBytes)
-  return type.kind !== 'enum' && type.kind !== 'opaque' && type.kind !== 'array'
+  if (type.kind === 'enum') return type.labels !== undefined
+  return type.kind !== 'opaque' && type.kind !== 'array'
 }
 
 /** Returns the locale in which the engine can compare the values of a type as PostgreSQL does. */
@@ -326,10 +332,11 @@ export function toSortKey(given: Typed, translation: Translation): Pick<Ordering
 
 /** Returns the value that a key of ORDER BY stands for. Two rows tie exactly if they are equal in it. */
 export function valueOfSortKey(key: Expression): Expression {
-  return key.kind === 'call' && key.name === `${POSTGRES_PREFIX}TO_SORTABLE` ? key.arguments[0]! : key
+  return key.kind === 'call' && /\.(TO_SORTABLE|ENUM_POSITION)$/.test(key.name) ? key.arguments[0]! : key
 }
 
 export function fromSortable(node: Expression, type: PostgresType): Typed {
+  if (type.kind === 'enum') return { node: postgres('ENUM_LABEL', node, stringOf(JSON.stringify(type.labels))), type }
   return { node: type.kind === 'text' ? postgres('FROM_SORTABLE', node) : node, type }
 }
 

@@ -25,8 +25,11 @@ export function findMisfit(table: SyncedTable, layout: TableLayout, schema: Conn
     const declared =
       layout.types?.get(name) ??
       `${semantic === 'io.debezium.data.Enum' ? 'enum' : 'text'}${field.schema.type === 'array' ? '[]' : ''}`
-    if (!fits(type, parsePostgresType(declared), table.pinsIntegers))
-      return `its column ${name} has become ${declared}, but the view was computed for another ${declared.startsWith(formatPostgresType(type)) ? 'size' : `type, ${formatPostgresType(type)}`}`
+    const now = parsePostgresType(declared)
+    if (!fits(type, now, table.pinsIntegers))
+      return `its column ${name} has become ${declared}, but the view was computed for another ${now?.kind === type.kind && type.kind !== 'opaque' ? 'size' : `type, ${formatPostgresType(type)}`}`
+    if (type.kind === 'enum' && type.labels && type.labels.join() !== field.schema.parameters?.allowed)
+      return `its column ${name} has other labels, whose order the view does not know`
   }
   const { key } = table
   if (key === undefined || layout.keyNames.every((name) => key.includes(name))) return undefined

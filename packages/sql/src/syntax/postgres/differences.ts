@@ -44,10 +44,10 @@ export const DIFFERENCES = {
   ],
   volatile: [
     'The current time of day, a random value or the session',
-    'The result would change all the time, without any change of a row. Select the other columns, and apply it in a view of the target database. If whole days will do, use CURRENT_DATE.',
+    'The result would change all the time, without any change of a row. Select the other columns, and apply it in a view of the target database, where an integer is a bigint. If whole days will do, use CURRENT_DATE.',
   ],
   collation: [
-    "The order of an enum, or of strings in a collation other than C or the database's ICU locale",
+    "The order of strings in a collation other than C or the database's ICU locale",
     'Select the rows, and order them in a view of the target database. If the order of their bytes will do, write x::text COLLATE "C".',
   ],
   equality: [
