@@ -148,6 +148,7 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
       'rpad(TEXT, 5)',
       'md5(TEXT)',
       'upper($.pad)',
+      "concat(nullif($.pad, 'y'), '|')",
       "coalesce($.pad, 'no ')::text",
       'concat(TS, TZ, DBL, $.r, $.clock, $.d * 1e10, $.d / 1e9)',
       "array_to_string($.tags, '|')",
@@ -323,7 +324,8 @@ const SHAPES = [
   `SELECT a.id, CURRENT_DATE - a.day AS days, extract(year FROM age(a.day)) AS years, date_part('year', age(now(), a.day)) AS again, date_trunc('month', now()) AS month,
     (SELECT count(*) + (now()::date - min(day)) FROM c WHERE day < CURRENT_DATE - 1000) AS old, b.id AS latest
     FROM a LEFT JOIN b ON b.id = (SELECT max(id) FROM b WHERE b.k = a.k) AND b.t < CURRENT_DATE`,
-  'SELECT pad, clock, tags, count(*) FROM b GROUP BY 1, 2, 3',
+  `SELECT pad, clock, tags, count(*) AS AÑO, CASE WHEN count(*) > 1 THEN pad ELSE 'n' END AS code
+    FROM (SELECT *, row_number() OVER (PARTITION BY id) AS rn FROM b) b WHERE rn = 1 GROUP BY 1, 2, 3`,
 ]
 
 /** A view can order strings in the collation C and in those of ICU. */

@@ -18,6 +18,8 @@ const SPACE_OR_LINE_COMMENT = /\s+|--[^\r\n]*/y
 const NUMBER = /(?:\d+\.\d*|\.\d+|\d+)(?:[eE][+-]?\d+)?/y
 const WORD_CHARACTERS = /[A-Za-z0-9_@]+/y
 const SYMBOL = /->|=>|:=|<>|!=|<=|>=|\|\||[-+*/%=<>(),.;[\]]/y
+/** Another dialect has its own. */
+const PATTERNS = { words: WORD_CHARACTERS, symbols: SYMBOL }
 const LINE_CONTINUATION = /\\[ \t]*[\r\n]/y
 const VARIABLE = /\$\{[A-Za-z0-9_@]+\}/y
 const VARIABLES = /(\$?)\$\{([A-Za-z0-9_@]+)\}/g
@@ -78,7 +80,7 @@ export function tokenize(
   text: string,
   start: Position,
   variables?: ReadonlyMap<string, string>,
-  symbols = SYMBOL,
+  patterns = PATTERNS,
 ): Token[] {
   const tracker = new PositionTracker(text, start)
   const tokens: Token[] = []
@@ -102,7 +104,7 @@ export function tokenize(
   checkLength(start)
   for (let offset = skipSpace(text, 0); offset < text.length; ) {
     const position = tracker.positionAt(offset)
-    const [kind, end] = scanToken(text, offset, position, symbols)
+    const [kind, end] = scanToken(text, offset, position, patterns)
     const written = text.slice(offset, end)
     const range = { position, startOffset: offset, endOffset: end }
     if (kind === 'variable') {
@@ -175,7 +177,7 @@ function scanToken(
   text: string,
   offset: number,
   position: Position,
-  symbols = SYMBOL,
+  { words, symbols } = PATTERNS,
 ): [TokenKind | 'variable', number] {
   const first = text[offset]!
   if (isQuote(first)) {
@@ -187,7 +189,7 @@ function scanToken(
   }
   if (text.startsWith('/*', offset))
     throw new SqlError('syntax', 'The comment that starts here has no closing */.', { position })
-  const wordEnd = matchEnd(WORD_CHARACTERS, text, offset)
+  const wordEnd = matchEnd(words, text, offset)
   let end = wordEnd
   for (let next = matchEnd(VARIABLE, text, end); next > end; next = matchEnd(VARIABLE, text, end)) {
     end = matchEnd(WORD_CHARACTERS, text, next)

@@ -14,7 +14,7 @@ export type PostgresType =
   // The labels are in their order. A cast from a string does not know them.
   | { readonly kind: 'enum'; readonly labels?: readonly string[] | undefined }
   // The values of an opaque type are strings that a view only passes on.
-  | { readonly kind: 'opaque'; readonly name: string }
+  | { readonly kind: 'opaque'; readonly name: string; readonly collation?: 'C' | 'other' | undefined }
   | { readonly kind: 'array'; readonly element: PostgresType }
   // `unknown` is the type of NULL and of a string literal, and `duration` that of a difference of times in microseconds.
   | { readonly kind: 'unknown' | 'duration' }

@@ -121,11 +121,7 @@ function planSelect(
     rows = filterRows(input, 'WHERE', where, planning)
   }
   for (const { name, expression } of items) {
-    // A top-N needs its order in the bytes of a store, which a locale cannot give it.
-    const isNumber =
-      expression.kind === 'call' &&
-      expression.name === 'ROW_NUMBER' &&
-      !expression.over?.orderBy.some(({ locale }) => locale)
+    const isNumber = expression.kind === 'call' && expression.name === 'ROW_NUMBER' && fitsTopN(expression, planning)
     const count =
       isNumber && query.limit === undefined && findOverCalls().length === 1 ? options.rankLimits?.(name) : undefined
     if (count === undefined) continue
@@ -142,6 +138,11 @@ function planSelect(
   if (orderBy.length > 0) rows = planOrderBy(rows, orderBy, query.limit, planning)
   const projected = projectRows(rows, items, planning)
   return select.isDistinct ? removeDuplicates(projected, planning) : projected
+}
+
+/** A top-N has its order in the bytes of a store. A live view can also number rows in a locale, or in no order. */
+function fitsTopN({ over }: Call, { context }: Planning): boolean {
+  return !context.isLowered || (over!.orderBy.length > 0 && !over!.orderBy.some(({ locale }) => locale))
 }
 
 function expandItems(

@@ -1,6 +1,6 @@
 /** PostgreSQL's scalar functions that a live view has. Each is written with the engine's, so that it has PostgreSQL's result. */
 import { TIME_FIELDS, TIME_PATTERN, TRUNCATIONS } from '../../functions/postgres/times.ts'
-import { callOf, integerOf, stringOf } from '../../syntax/expression.ts'
+import { callOf, type Expression, integerOf, stringOf } from '../../syntax/expression.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import { formatPostgresType, isPaddedType, isTimeKind, numericOf, storedTypeOf } from '../../types/postgres-type.ts'
 import type { Call } from '../calls.ts'
@@ -44,7 +44,7 @@ export function changeCase(
   type: Typed['type'],
   translation: Translation,
 ): Typed {
-  const collation = type.kind === 'text' ? type.collation : undefined
+  const { collation } = textOf([type])
   const cases = collation === undefined ? translation.database.cases : collation === 'C' ? 'ascii' : 'unknown'
   if (cases === 'unknown') throw rejectDifference('letterCase', undefined)
   return { node: postgres(name, coerce(value, TEXT, translation).node, stringOf(cases)), type: textOf([type]) }
@@ -129,7 +129,11 @@ function extractFromMicros(site: Site, field: string, { node, type }: Typed): Ty
 function extractFromAge(site: Site, field: string, { arguments: operands }: Call): Typed {
   const [from, today] = [site.translate(operands.at(-1)!), callOf('current_date')]
   const later = operands.length === 1 ? today : operands[0]!
-  const isNow = later.kind === 'call' && later.name === 'now' && from.type.kind === 'date'
+  // The definition of a view casts the date.
+  const isDate = (node: Expression): boolean =>
+    site.translate(node).type.kind === 'date' ||
+    (node.kind === 'call' && node.name === '::' && isDate(node.arguments[0]!))
+  const isNow = later.kind === 'call' && later.name === 'now' && isDate(operands.at(-1)!)
   const times = unify([site.translate(isNow ? today : later), from], site.translation)
   if (field !== 'year' && field !== 'month') throw rejectArgument(site, `the field ${field} of an age`)
   const months = postgres('AGE_MONTHS', ...times.map((time) => toLocal(site, time).node))
@@ -215,7 +219,11 @@ export const FUNCTIONS: ReadonlyMap<string, Rule> = new Map<string, Rule>(
       ({ translation }, first, second) => {
         const [a, b] = unify([first, second], translation, true) as [Typed, Typed]
         // An operator between two kinds of integer, time or float leaves its left operand as it is.
-        const isKept = first.type.kind === a.type.kind || isTimeKind(first.type.kind) || first.type.kind === 'real'
+        const isKept =
+          first.type.kind === a.type.kind ||
+          isTimeKind(first.type.kind) ||
+          first.type.kind === 'real' ||
+          isPaddedType(first.type)
         const { node, type } = isKept ? first : a.type.kind === 'numeric' ? toNumeric(first, translation) : a
         return {
           node: choose(compare(requireEquality(a), '=', b.node), plainCast(NULL, storedTypeOf(type)), node),

@@ -291,7 +291,7 @@ export class ExpressionTranslator {
 
 /** Unlike a function, LIKE sees the spaces at the end of a character(n). */
 function withPadding(value: Typed): Typed {
-  return isPaddedType(value.type) ? { node: value.node, type: TEXT } : value
+  return isPaddedType(value.type) ? { node: value.node, type: textOf([value.type]) } : value
 }
 
 /** Returns the elements of `ARRAY[...]`, or of a literal of plain words. pg_dump casts the whole array. */

@@ -34,11 +34,12 @@ export function rejectArgument({ call }: Site, what: string): SqlError {
   return rejectDifference('other', call.position, `${call.name} with ${what}`)
 }
 
-/** Returns an argument that must be a literal. pg_dump casts each string to text. */
+/** Returns an argument that must be a literal. pg_dump writes `'day'::text` and `'-1'::integer`. */
 export function literalAt(site: Site, index: number, kind: 'string' | 'number'): string {
   const given = site.call.arguments[index]!
-  const node = given.kind === 'call' && given.name === '::' && kind === 'string' ? given.arguments[0]! : given
+  const node = given.kind === 'call' && given.name === '::' ? given.arguments[0]! : given
   if (node.kind === 'string' && kind === 'string') return node.value
-  if (node.kind === 'number' && kind === 'number' && /^-?\d{1,4}$/.test(node.text)) return node.text
+  const text = node.kind === 'number' ? node.text : node.kind === 'string' ? node.value : ''
+  if (kind === 'number' && /^-?\d{1,4}$/.test(text)) return text
   throw rejectArgument(site, `an argument ${index + 1} that is not a literal`)
 }

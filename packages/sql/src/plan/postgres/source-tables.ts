@@ -57,7 +57,7 @@ export class SourceTables {
         if (parsed === undefined)
           throw rejectDifference('other', undefined, `The type ${declared} of ${table.name}.${name}`)
         const collate = (one: PostgresType): PostgresType =>
-          one.kind === 'text'
+          one.kind === 'text' || one.kind === 'opaque'
             ? { ...one, collation }
             : one.kind === 'array'
               ? { ...one, element: collate(one.element) }

@@ -162,7 +162,7 @@ export function coerce(given: Typed, to: PostgresType, translation: Translation,
     return { node, type: keepsScale ? from : to }
   if (from.kind === 'array' && to.kind === 'array') return coerceArray(value, from.element, to.element)
   if (isPaddedType(from) && to.kind === 'text')
-    return { node: postgres('TRIM', node, stringOf(' '), stringOf('r')), type: TEXT }
+    return { node: postgres('TRIM', node, stringOf(' '), stringOf('r')), type: textOf([from]) }
   if (from.kind === to.kind && to.kind !== 'numeric') return { node, type: from }
   if (isNumber(from) && to.kind !== 'real' && NUMBER_KINDS.indexOf(from.kind) <= NUMBER_KINDS.indexOf(to.kind))
     return { node: plainCast(node, storedTypeOf(to)), type: to }
@@ -215,7 +215,8 @@ function unifyPadded(given: readonly Typed[], translation: Translation, isOperat
   if (given.some(({ type }) => type.kind !== 'unknown' && !isPaddedType(type)))
     throw rejectDifference('padding', undefined)
   const names = new Set(given.flatMap(({ node, type }) => (node.kind === 'null' ? [] : formatPostgresType(type))))
-  const type: PostgresType = names.size === 1 ? { kind: 'opaque', name: [...names][0]! } : BPCHAR
+  const { collation } = textOf(given.map((value) => value.type))
+  const type: PostgresType = { kind: 'opaque', name: names.size === 1 ? [...names][0]! : 'bpchar', collation }
   const values = given.map((value) => ({ node: coerce(value, type, translation).node, type }))
   return isOperator ? values.map((value) => coerce(value, TEXT, translation)) : values
 }
@@ -226,8 +227,8 @@ export function widerInteger(types: readonly PostgresType[]): PostgresType {
 }
 
 /** Returns the type of a string that is made from others, which pass their collation on. */
-export function textOf(types: readonly PostgresType[]): PostgresType {
-  const collations = types.flatMap((type) => (type.kind === 'text' && type.collation) || [])
+export function textOf(types: readonly PostgresType[]): PostgresType & { readonly kind: 'text' } {
+  const collations = types.flatMap((type) => ('collation' in type && type.collation) || [])
   return { kind: 'text', collation: collations.includes('other') ? 'other' : collations[0] }
 }
 
@@ -252,7 +253,7 @@ function castToText(value: Typed, translation: Translation): Typed {
   if (type.kind === 'text' || type.kind === 'unknown' || isPaddedType(type)) return coerce(value, TEXT, translation)
   const isPlain =
     ['uuid', 'enum', 'date'].includes(type.kind) || (type.kind === 'opaque' && /json|citext/.test(type.name))
-  if (isPlain) return { node, type: TEXT }
+  if (isPlain) return { node, type: textOf([type]) }
   if (type.kind === 'integer' || type.kind === 'boolean' || (type.kind === 'numeric' && type.minScale === type.scale))
     return { node: plainCast(node, STRING), type: TEXT }
   if (isNumber(type) || isTimeKind(type.kind) || type.kind === 'time')

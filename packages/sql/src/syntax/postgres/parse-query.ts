@@ -7,11 +7,13 @@ import { type Token, tokenize } from '../lexer.ts'
 import { rejectDifference } from './differences.ts'
 import { JSON_ARROW, PostgresExpressions } from './parse-expression.ts'
 
+const WORD = /[\w\p{L}\p{M}]+/uy
 const SYMBOL = /::|->>|->|!?~~\*?|!?~\*?|#>>?|@>|<@|&&|<>|!=|<=|>=|\|\||[-+*/%=<>(),.;[\]^?&|]/y
 
 class PostgresTokens extends FlinkTokens {
   override nameOf({ kind, text, value }: Token): string {
-    return kind === 'word' ? text.toLowerCase() : value
+    // In UTF-8, PostgreSQL folds only the letters of ASCII.
+    return kind === 'word' ? text.replace(/[A-Z]+/g, (letters) => letters.toLowerCase()) : value
   }
 
   override isAtName(ahead = 0): boolean {
@@ -156,7 +158,7 @@ class PostgresQueryParser extends FlinkQueryParser {
 
 /** Parses a query, or the CREATE VIEW statement around one, which can rename its first columns. */
 export function parsePostgresQuery(text: string): { readonly query: FlinkQuery; readonly names: readonly string[] } {
-  const all = tokenize(text, { line: 1, column: 1 }, undefined, SYMBOL).map((token) =>
+  const all = tokenize(text, { line: 1, column: 1 }, undefined, { words: WORD, symbols: SYMBOL }).map((token) =>
     token.kind === 'symbol' && token.value === '->' ? { ...token, value: JSON_ARROW } : token,
   )
   // Without the text, no comment is taken for a hint.
