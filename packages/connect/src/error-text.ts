@@ -5,13 +5,13 @@ const DETAILS = '. Details: '
 const withoutStop = (text: string) => text.replace(/\.$/, '')
 
 /** Adds text of any length, such as a statement or a response body, to the end of a message. */
-export function withDetails(message: string, details: string | undefined): string {
+export function addDetails(message: string, details: string | undefined): string {
   if (!details) return message
   return `${withoutStop(message)}${message.includes(DETAILS) ? '; ' : DETAILS}${details}`
 }
 
 /** Adds a sentence to a message, before its details. */
-export function withRemedy(message: string, remedy: string): string {
+export function addRemedy(message: string, remedy: string): string {
   const at = message.includes(DETAILS) ? message.indexOf(DETAILS) : message.length
   return `${withoutStop(message.slice(0, at))}. ${remedy}${message.slice(at)}`
 }

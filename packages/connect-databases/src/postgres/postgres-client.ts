@@ -1,4 +1,4 @@
-import { withDetails, withRemedy } from '@ottla/connect/internal/error-text'
+import { addDetails, addRemedy } from '@ottla/connect/internal/error-text'
 import { classifyFailure } from '@ottla/platform'
 import type { Client, ClientConfig, QueryArrayResult } from 'pg'
 import type { ConnectionOptions, SqlValue } from '../sql/database.ts'
@@ -147,12 +147,12 @@ export function postgresError(cause: unknown, prefix = ''): SqlError {
   // Omit the detail of NOT NULL and CHECK violations. Its "Failing row contains ..." text would copy the whole row into
   // logs and statuses.
   const details = code === '23502' || code === '23514' ? undefined : detail
-  const message = withDetails(`${prefix}${messageOf(cause)}`, details)
+  const message = addDetails(`${prefix}${messageOf(cause)}`, details)
   const parameter = /\$(\d+)/.exec(code?.startsWith('22') ? (where ?? '') : '')?.[1]
   // This has the code of a check constraint, although the row is valid.
   const lacksPartition = (cause as { routine?: string }).routine === 'ExecFindPartition'
   const failureClass = severity === undefined ? 'outage' : classifyFailure(cause)
-  return new SqlError(hint ? withRemedy(message, hint.replace(/\.$/, '')) : message, {
+  return new SqlError(hint ? addRemedy(message, hint.replace(/\.$/, '')) : message, {
     failureClass,
     kind: failureClass === 'outage' ? 'transient' : lacksPartition ? 'other' : kindOf(code ?? ''),
     code,

@@ -1,5 +1,5 @@
 import { ConnectError, type FailureOptions, RetriableError } from '@ottla/connect'
-import { withRemedy } from '@ottla/connect/internal/error-text'
+import { addRemedy } from '@ottla/connect/internal/error-text'
 
 /**
  * How a caller should handle a database failure:
@@ -60,7 +60,7 @@ export function explainFailure(action: string, advice?: string): (error: unknown
   return (error) => {
     if (!(error instanceof SqlError) || error.kind === 'transient') throw error
     const message = `${action}: ${error.message}`
-    throw error.reword(advice === undefined ? message : withRemedy(message, advice))
+    throw error.reword(advice === undefined ? message : addRemedy(message, advice))
   }
 }
 

@@ -6,7 +6,7 @@ import { AssertionError, backoffAfter, classifyFailure, type FailureClass, messa
 import { findRetryAfterMs, isBadRecord } from '@ottla/platform/internal/failure-details'
 import { KafkaError } from '@ottla/protocol'
 import type { Properties } from '../config/config-def.ts'
-import { withRemedy } from '../error-text.ts'
+import { addRemedy } from '../error-text.ts'
 import { taskDefaults, withDefaults } from '../settings/defaults.ts'
 
 const OUTAGE_BACKOFF = { backoffMs: 100, backoffMaxMs: 10_000 }
@@ -117,7 +117,7 @@ export class OutagePolicy {
     const limit = findExceededLimit(failure, failureCount)
     if (limit !== undefined && !this.outlasts(limit.setting))
       throw finalError(
-        withRemedy(error.message, `The task has used all retries that ${limit.setting} allows`),
+        addRemedy(error.message, `The task has used all retries that ${limit.setting} allows`),
         error.cause,
       )
     // A restart reads the password from its config provider again.

@@ -3,7 +3,7 @@ import { ConnectError, RetriableError } from '@ottla/connect-data'
 import { AssertionError, backoffAfter, type LogFields, messageOf, pushAll } from '@ottla/platform'
 import { RegistryClientError } from '@ottla/serdes'
 import { parseConfig } from '../config/config-def.ts'
-import { withRemedy } from '../error-text.ts'
+import { addRemedy } from '../error-text.ts'
 import type { ConnectRecord } from '../record.ts'
 import { type CommonConfig, commonSettings } from '../settings/connector-settings.ts'
 import { classify, delayAfter, diagnose, finalError, isBad } from './outage-policy.ts'
@@ -130,7 +130,7 @@ export class Tolerance<Item> {
     if (this.isTolerant || !isTransientFailure(error)) this.#options.onFailure?.(failure)
     if (!this.isTolerant) {
       const cause = `${stage.label} failed at ${place}: ${messageOf(error)}`
-      const message = withRemedy(cause, this.#findRemedies(failure).join('. '))
+      const message = addRemedy(cause, this.#findRemedies(failure).join('. '))
       const mayRestart = classify(error) === 'login' && this.#scope.policy.outlasts('errors.retry.timeout')
       throw mayRestart ? new ConnectError(message, { cause: error }) : finalError(message, error)
     }

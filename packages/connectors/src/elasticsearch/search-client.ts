@@ -1,6 +1,6 @@
 import { gzipSync } from 'node:zlib'
 import { ConnectError, type SinkContext } from '@ottla/connect'
-import { withDetails, withRemedy } from '@ottla/connect/internal/error-text'
+import { addDetails, addRemedy } from '@ottla/connect/internal/error-text'
 import { backoffAfter } from '@ottla/platform'
 import { basicAuthorization, bodyText, type HttpResponse, responseText } from '../http/http-client.ts'
 import { RetryingClient, type RetryingClientOptions } from '../http/retrying-client.ts'
@@ -47,7 +47,7 @@ export class SearchClient {
       isOutage: () => true,
       pauseMs: (attempt) =>
         backoffAfter(attempt + 1, { backoffMs: settings['retry.backoff.ms'], backoffMaxMs: BACKOFF_MAX_MS }),
-      exhaustedText: (reason) => withRemedy(reason, `That was after ${settings['max.retries']} of max.retries`),
+      exhaustedText: (reason) => addRemedy(reason, `That was after ${settings['max.retries']} of max.retries`),
       explain: explainResponse,
     }
     return new SearchClient(await RetryingClient.open(options, context), settings, context.taskId)
@@ -105,7 +105,7 @@ export class SearchClient {
     const items = parseBody<{ items?: object[] }>(response)?.items
     if (items?.length === actions.length) return items.map((item) => readItem(Object.values(item)[0]))
     throw new ConnectError(
-      withDetails(
+      addDetails(
         'connection.url did not return an Elasticsearch response. Check its host, port and path',
         responseText(response),
       ),

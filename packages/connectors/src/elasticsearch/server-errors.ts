@@ -1,5 +1,5 @@
 /** Explains the server's errors: the cause, then the remedy, and last the server's own text, which can quote a document. */
-import { withDetails, withRemedy } from '@ottla/connect/internal/error-text'
+import { addDetails, addRemedy } from '@ottla/connect/internal/error-text'
 
 export interface ServerError {
   readonly status: number
@@ -28,5 +28,5 @@ export function explainServerError(
   const cause = `the server answered ${[status, error?.type ?? []].flat().join(' ')}`
   const remedy =
     REMEDIES.find(([pattern]) => pattern.test(`${status} ${error?.type} ${error?.reason}`))?.[1] ?? otherRemedy
-  return withDetails(remedy === undefined ? cause : withRemedy(cause, remedy), details)
+  return addDetails(remedy === undefined ? cause : addRemedy(cause, remedy), details)
 }

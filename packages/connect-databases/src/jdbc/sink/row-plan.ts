@@ -8,7 +8,7 @@ import {
 } from '@ottla/connect'
 import { lossIn, placeholderBytes, placeholderTest, readRenames } from '@ottla/connect/formats'
 import { TableMismatchError } from '@ottla/connect/internal/changes'
-import { withDetails, withRemedy } from '@ottla/connect/internal/error-text'
+import { addDetails, addRemedy } from '@ottla/connect/internal/error-text'
 import { pushAll, shorten } from '@ottla/platform'
 import {
   type Column,
@@ -256,7 +256,7 @@ export class RowPlanner {
           : (this.#renameColumn(table, existing, missing, renames) ?? this.#addColumn(table, missing))
       if (failures.has(sql)) throw failures.get(sql)
       const remedy = `Fix that, or ${existing === undefined ? 'create' : 'alter'} the table ${qualifiedName(table)} yourself`
-      const explain = (cause: string) => withDetails(withRemedy(cause, remedy), sql)
+      const explain = (cause: string) => addDetails(addRemedy(cause, remedy), sql)
       failures.set(
         sql,
         new TableMismatchError(explain(`the column ${missing[0]!.name} is still missing after the sink has added it`)),

@@ -20,7 +20,7 @@ import {
   TableMismatchError,
   type WriteFailure,
 } from '@ottla/connect/internal/changes'
-import { withRemedy } from '@ottla/connect/internal/error-text'
+import { addRemedy } from '@ottla/connect/internal/error-text'
 import { type Column, qualifiedName, type SqlValue, type TableName } from '../../sql/database.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { JdbcDatabase } from '../jdbc-database.ts'
@@ -172,7 +172,7 @@ export class JdbcSinkTask implements SinkTask {
       return new RetriableError(cause.message, { cause, retryDelayMs, retryLimit })
     }
     if (this.#retries >= this.#settings['max.retries'] && !this.#context.signal.aborted) {
-      return new ConnectError(withRemedy(cause.message, `The write has failed after ${this.#retries} retries`), {
+      return new ConnectError(addRemedy(cause.message, `The write has failed after ${this.#retries} retries`), {
         cause,
       })
     }
@@ -344,7 +344,7 @@ export class JdbcSinkTask implements SinkTask {
     // A required column for which the records have no field rejects all of them.
     const error =
       lacksColumn && !(await this.#hasRequiredColumns(row.plan))
-        ? new TableMismatchError(withRemedy(cause.message, 'Give the column a default'))
+        ? new TableMismatchError(addRemedy(cause.message, 'Give the column a default'))
         : new (needsRead ? IncompleteCopyError : DataError)(await this.#explain(cause, row))
     await this.#core.reject(row.record, { error, table: qualifiedName(row.plan.table) })
   }

@@ -2,7 +2,7 @@ import { type Call, CallSchedule } from '@ottla/client/internal/user-code'
 import { ConnectError, RetriableError } from '@ottla/connect-data'
 import { messageOf } from '@ottla/platform'
 import { isTimeout } from '@ottla/platform/internal/failure-details'
-import { withRemedy } from '../../error-text.ts'
+import { addRemedy } from '../../error-text.ts'
 import type { SinkRecord } from '../../record.ts'
 import { delayAfter, diagnose, finalError, isBad } from '../outage-policy.ts'
 import type { TaskScope } from '../task-scope.ts'
@@ -171,7 +171,7 @@ export class SinkWriter {
       ? 'To set such records aside, set errors.deadletterqueue.topic.name or errors.log.enable=true'
       : slot.buffering === 'preCommit' && 'A task with preCommit must pass a bad record to context.reportError'
     this.isSuspect = slot.buffering !== 'none'
-    if (obstacle) throw finalError(withRemedy(messageOf(error), obstacle), error)
+    if (obstacle) throw finalError(addRemedy(messageOf(error), obstacle), error)
     const hasBuffered = slot.buffering === 'flush' && !isFlushed
     if (call === undefined && !(hasBuffered && partitions.all.some(({ taken, flushed }) => taken > flushed)))
       throw error

@@ -1,7 +1,7 @@
 import { BadRecordError } from '@ottla/client'
 import { backoffAfter, nextTurn } from '@ottla/platform'
 import type { SourceContext, SourcePlugin, SourceTask } from '../../define/connector.ts'
-import { withRemedy } from '../../error-text.ts'
+import { addRemedy } from '../../error-text.ts'
 import { type SourceRecord, type SourceRecordInput, sourceRecord } from '../../record.ts'
 import { finalError } from '../outage-policy.ts'
 import type { EncodedRecord, Pipeline, Stage } from '../pipeline.ts'
@@ -162,7 +162,7 @@ function createPoller(scope: TaskScope, task: SourceTask): () => Promise<readonl
       }
       return polled
     } catch (error) {
-      if (error instanceof BadRecordError) throw finalError(withRemedy(error.message, BAD_POLL_REMEDY), error)
+      if (error instanceof BadRecordError) throw finalError(addRemedy(error.message, BAD_POLL_REMEDY), error)
       const failureCount = (retry?.failureCount ?? 0) + 1
       retry = { atMs: clock.monotonicMs() + scope.planRetry('poll', error, failureCount), failureCount }
       return []
