@@ -172,12 +172,13 @@ export class TaskScope {
 
   /** Counts the time of a running call from now, because it is known not to hang. Returns whether there is such a call. */
   renewCall(name: TaskCall): boolean {
-    const call = this.#calls.find((one) => one.name === name)
-    if (call === undefined) return false
-    this.#end(call)
-    call.sinceMs = this.clock.now()
-    this.#begin(call)
-    return true
+    const calls = this.#calls.filter((one) => one.name === name)
+    for (const call of calls) {
+      this.#end(call)
+      call.sinceMs = this.clock.now()
+      this.#begin(call)
+    }
+    return calls.length > 0
   }
 
   /** Passes records to the user's code, with a signal, the timeout and the handler metrics. */

@@ -190,3 +190,20 @@ test('a sink that tracks its positions commits no offset of a replaced topic', (
     await world.sleep(4_000)
     expect(await committed()).toBe(0)
   }))
+
+test('a long put counts as working while it commits its progress, and as waiting once it does not', () =>
+  simulateConnect(async (simulated) => {
+    const { world } = simulated
+    const { herder } = await run(simulated, (context) => ({
+      put: async (records) => {
+        for (const { offset } of records) {
+          await world.sleep(15_000)
+          await context.commit!({ ...input, offset: offset + 1 })
+        }
+        await world.sleep(60_000)
+      },
+    }))
+    const stateAfter = (waitMs: number) =>
+      world.sleep(waitMs).then(() => herder.withHealth(herder.status('s')!).tasks[0]?.health?.state)
+    expect([await stateAfter(40_000), await stateAfter(30_000)]).toEqual(['working', 'waiting'])
+  }))

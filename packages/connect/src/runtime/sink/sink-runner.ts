@@ -290,6 +290,8 @@ export class SinkRunner implements SinkParts {
     // A lost position cannot be committed, and its records cannot be delivered again.
     if (state.committed !== wanted.offset && state.lost === undefined)
       throw new RetriableError(`the offset of ${wanted.topic}-${wanted.partition} could not be committed`)
+    // A migration of many tables is one long call that advances.
+    this.scope.renewCall('put')
   }
 
   async #flush(
