@@ -474,3 +474,18 @@ test('--current prints what a tenant may see, and names the rest', async () => {
   expect([code, out.match(/\w+\.orders/g)]).toEqual([0, ['shop.orders']])
   expect(err).toContain('the section acls is left out')
 })
+
+test("warns of a connector's stored defaults only if the worker would give it others", async () => {
+  const own = await startPlatform({ connect: { settings: { defaults: 'safe-v2' } } })
+  try {
+    const config = { 'connector.class': 'FileStreamSink', topics: 'lines', file: join(folder, 'lines.txt') }
+    const file = (more: object) =>
+      write({ connectors: { plain: { config }, older: { config: { ...config, ...more } } } })
+    const places = ['-b', own.bootstrapServers, '--connect-url', own.connect.url]
+    expect(await runOttla('apply', file({ defaults: 'safe-v1' }), '--yes', ...places)).toMatchObject({ code: 0 })
+    const { err } = await runOttla('plan', file({}), ...places)
+    expect(err.match(/connector \w+ keeps [\w=-]+/g)).toEqual(['connector older keeps defaults=safe-v1'])
+  } finally {
+    await own.close()
+  }
+})

@@ -15,7 +15,7 @@ import * as results from './results.ts'
 import { isTrue, parseBody, type RestRequest, type Route, route, settingsBody } from './route.ts'
 
 const listQuery = z.object({ connectorsOnly: z.boolean().default(true) })
-const validateQuery = z.object({ warnings: z.boolean().optional(), only: z.literal('topics').optional() })
+const validateQuery = z.object({ warnings: z.boolean().optional(), only: z.enum(['topics', 'defaults']).optional() })
 const describeQuery = z.object({ version: z.string().optional() })
 
 export const pluginRoutes: readonly Route[] = [
@@ -70,6 +70,8 @@ async function validate(request: RestRequest): Promise<unknown> {
     const writes = listWrittenTopics(herder.parts.plugins, Object.fromEntries(definedEntries(given as Properties)))
     return { name, error_count: 0, groups: [], configs: [], writes }
   }
+  if (request.query.get('only') === 'defaults')
+    return { name, error_count: 0, groups: [], configs: [], defaults: herder.parts.properties.defaults ?? null }
   const { warnings, ...answer } = await validateConnector(herder.parts, await inheritDefaults(herder.parts, given))
   return isTrue(request.query.get('warnings')) ? { ...answer, warnings } : answer
 }

@@ -82,6 +82,7 @@ export const validation = z.object({
   groups: texts,
   configs: z.array(z.object({ definition, value })),
   writes: texts.nullable().optional(),
+  defaults: z.string().nullable().optional(),
   warnings: z
     .array(z.object({ setting: text, message: text, code: text.optional(), subject: text.optional() }))
     .optional(),

@@ -143,6 +143,14 @@ export class ConnectApi {
     return (await this.send<{ writes?: string[] | null }>('PUT', path, config)).writes ?? undefined
   }
 
+  /** Returns the `defaults` that a new connector of this class gets from the worker, if the worker has them and tells. */
+  async workerDefaults(plugin: string): Promise<string | undefined> {
+    const path = `${pluginPath(plugin)}/validate?only=defaults` as const
+    return (
+      (await this.send<{ defaults?: string | null }>('PUT', path, { 'connector.class': plugin })).defaults ?? undefined
+    )
+  }
+
   validate<Validation>(plugin: string, config: object, { warnings = true } = {}): Promise<Validation> {
     return this.send('PUT', `${pluginPath(plugin)}/validate${warnings ? '?warnings=true' : ''}`, config)
   }

@@ -1,5 +1,5 @@
 const SECRET_NAME =
-  /pass(word|wd|phrase)|[._](pwd|pass)$|secret|token|credential|jaas|user\.info|[._]key(\.id)?$|(api|access|private).?key|keyfile|authorization|header(?!\.converter)/i
+  /pass(word|wd|phrase)|[._](pwd|pass)$|secret|token|credential|jaas|user\.info|(?<!field\.event)[._]key(\.id)?$|(api|access|private).?key|keyfile|authorization|header(?!\.converter)/i
 /**
  * Matches credentials in a setting's value, as in `://user:password@`, Oracle's `thin:user/password@` and `?token=`.
  * The bounded repetitions keep the matching time linear.

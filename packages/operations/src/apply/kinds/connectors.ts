@@ -53,6 +53,14 @@ interface ConnectorsState {
   readonly existing: ReadonlyMap<string, ConnectorState>
   /** The topics that each connector can write, if the plan needs them and the worker tells. */
   readonly written: ReadonlyMap<string, readonly string[] | undefined>
+  /** The `defaults` that the worker gives a new connector, if the plan needs them. */
+  readonly workerDefaults: string | undefined
+}
+
+/** If the request fails, as it does for a plug-in that this worker lacks, the plan only has more warnings. */
+async function askWorkerDefaults(connect: ConnectApi, config: ConnectorState['config']): Promise<string | undefined> {
+  const [response] = await Promise.allSettled([connect.workerDefaults(config['connector.class'] ?? '')])
+  return response.status === 'fulfilled' ? response.value : undefined
 }
 
 export const connectors: Adapter<ConnectorsState, Work> = {
@@ -77,10 +85,13 @@ export const connectors: Adapter<ConnectorsState, Work> = {
     const isNeeded = depth === 'names' || declaration.sql.size > 0
     for (const name of isNeeded ? new Set([...found.keys(), ...declaration.connectors.keys()]) : [])
       written.set(name, await askWrittenTopics(connect, (declaration.connectors.get(name) ?? found.get(name)!).config))
-    return { existing: found, written }
+    const inheriting = [...declaration.connectors]
+      .map(([name, { config }]) => (config.defaults === undefined ? found.get(name)?.config : undefined))
+      .find((config) => config?.defaults !== undefined)
+    return { existing: found, written, workerDefaults: inheriting && (await askWorkerDefaults(connect, inheriting)) }
   },
 
-  plan(declaration, { existing }, _options, findings) {
+  plan(declaration, { existing, workerDefaults }, _options, findings) {
     return [...declaration.connectors].flatMap(([name, { at, config, ...declared }]): Step<Work>[] => {
       const current = existing.get(name)
       const differences: Difference[] = []
@@ -106,7 +117,7 @@ export const connectors: Adapter<ConnectorsState, Work> = {
         findings,
         at,
         `connector ${name}`,
-        stored ? [`defaults=${stored}`] : [],
+        stored && stored !== workerDefaults ? [`defaults=${stored}`] : [],
         'declare the value that it should have',
       )
       const work = {
