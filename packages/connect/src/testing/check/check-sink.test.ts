@@ -1,4 +1,5 @@
 // @module-tag slow
+import { EventEmitter } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -162,6 +163,34 @@ test.each([
   const start = (): SinkTask => ({ put: (records) => (store.isDown ? fail(error) : store.write(records)) })
   const prepare = () => ({ properties, written: () => store.ids, outage })
   expect((await check(start, 'retry', { prepare })).problems).toEqual([])
+})
+
+test.each([
+  ['an error event without a listener', () => new EventEmitter().emit('error', new Error('Socket closed'))],
+  ['an unhandled rejection', () => void Promise.reject(new Error('Socket closed'))],
+])('accepts %s, and a stop that throws, after a lost connection', async (_name, raise) => {
+  const store = newStore()
+  const outage = () => Object.assign(store, { isDown: true }) && (() => Object.assign(store, { isDown: false }))
+  let lostCount = 0
+  const start = (): SinkTask => {
+    let isLost = false
+    const timer = setInterval(() => {
+      if (isLost || !store.isDown) return
+      isLost = true
+      lostCount += 1
+      raise()
+    }, 1)
+    return {
+      put: (records) => store.write(records),
+      stop: () => {
+        clearInterval(timer)
+        if (isLost) throw new Error('The client is closed')
+      },
+    }
+  }
+  const prepare = () => ({ properties: { defaults: 'safe-v2' }, written: () => store.ids, outage })
+  expect((await check(start, 'retry', { prepare })).problems).toEqual([])
+  expect(lostCount).toBeGreaterThan(0)
 })
 
 test('reads the system only between calls', async () => {

@@ -3,9 +3,11 @@ import { ConnectError } from '@ottla/connect-data'
 import { endsWithin, messageOf } from '@ottla/platform'
 import type { Properties } from '../../config/config-def.ts'
 import { connectorContext, defaultPlatform } from '../../define/context.ts'
+import { OutagePolicy } from '../../runtime/outage-policy.ts'
 import type { AnyPlugin, ConnectorPlugin } from '../../runtime/plugins.ts'
 import { type RunningWorker, startWorker } from '../../worker/start-worker.ts'
 import { startCheckBroker } from './check-broker.ts'
+import { StrayErrorWatch } from './stray-error-watch.ts'
 
 /** The external system that a connector under test talks to. Each scenario gets a new, empty one. */
 export interface OutsideSystem {
@@ -62,6 +64,7 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   #inspection: Promise<unknown> | undefined
   #taskCount = 0
   #isRunning = false
+  #hasHadOutage = false
 
   constructor(
     options: Pick<Trial<Plugin, System>, 'plugin' | 'system' | 'timeoutMs' | 'isExactlyOnce'> & {
@@ -79,6 +82,8 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
 
   /** Starts the broker, and a worker with these plug-ins and settings. */
   async open(plugins: readonly AnyPlugin[], settings: Properties): Promise<void> {
+    const strayErrors = new StrayErrorWatch()
+    this.#closers.unshift(async () => strayErrors.close())
     const { bootstrap, stop } = await startCheckBroker()
     this.#closers.unshift(stop)
     this.client = await connect({ bootstrapServers: bootstrap, logger: false, openTelemetry: false })
@@ -94,7 +99,11 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
       },
       guard: (onError, run) => {
         this.#crashes.push(onError)
-        return run()
+        return strayErrors.guard((cause) => {
+          this.errorCount += 1
+          this.lastError = describeError('a listener or a timer', cause)
+          onError(cause)
+        }, run)
       },
     })
     this.#closers.unshift(() => this.worker.stop())
@@ -143,7 +152,8 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     } catch (cause) {
       this.errorCount += 1
       this.lastError = describeError(name, cause)
-      if (name === 'stop') this.problem ??= this.lastError
+      // Most libraries throw when they close a dead connection, and the worker only logs that.
+      if (name === 'stop' && !this.#hasHadOutage) this.problem ??= this.lastError
       throw cause
     } finally {
       this.#calls.delete(call)
@@ -219,6 +229,7 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   async throughOutage(work: (isOver: () => boolean) => Promise<unknown>, recover: () => Promise<void>): Promise<void> {
     if (this.system.outage === undefined) throw new NotApplicable('the system has no outage function')
     const { clock } = this.platform
+    this.#hasHadOutage = true
     const repair = await this.system.outage()
     // The connector may be waiting for the outage to end.
     const endMs = clock.monotonicMs() + this.timeoutMs / 4
@@ -226,7 +237,8 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
       await work(() => clock.monotonicMs() > endMs).finally(repair)
       await recover()
     } catch (error) {
-      if (causeOf(error) === undefined) throw error
+      const waitsForUnknown = new OutagePolicy({}, this.properties).awaitsUnknown
+      if (causeOf(error) === undefined || waitsForUnknown) throw error
       throw new Problem(
         `${messageOf(error)}. An outage should be a RetriableError, or the connector needs defaults=safe-v2`,
       )
@@ -236,7 +248,8 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   #throwIfFailed(): void {
     if (this.problem !== undefined) throw this.problem
     for (const { name, sinceMs } of this.#calls) {
-      if (name !== 'poll' && this.platform.clock.monotonicMs() - sinceMs > this.timeoutMs)
+      // A ping may hang during an outage, and on the connection of a stopped task.
+      if (name !== 'poll' && name !== 'ping' && this.platform.clock.monotonicMs() - sinceMs > this.timeoutMs)
         throw new Problem(`${name} did not return within ${this.timeoutMs} ms`)
     }
     const status = this.#isRunning ? this.worker.herder.status(this.name) : undefined
