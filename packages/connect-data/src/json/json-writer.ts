@@ -30,8 +30,8 @@ export interface JsonWriterOptions {
   readonly hasNamedEntries?: boolean
   /** Whether the JSON goes with its Connect schema, so that fields with JSON text must stay strings. */
   readonly hasEnvelope?: boolean
-  /** Whether a Decimal without a schema is an error, as in Java, instead of a number. */
-  readonly rejectsUntypedDecimals?: boolean
+  /** Whether a Decimal, a Date or an object with `toJSON` is an error if it has no schema, as in Java. */
+  readonly rejectsUntypedObjects?: boolean
 }
 
 type WriteFields = (struct: Readonly<Record<string, ConnectValue>>) => string
@@ -63,10 +63,24 @@ export class JsonWriter {
     return writer
   }
 
-  readonly #writeUntyped: WriteJson = (value) =>
-    typeof value === 'object' && value instanceof Decimal && !this.#options.rejectsUntypedDecimals
-      ? value.toString()
-      : writeUntyped(value, this.#writeUntyped)
+  readonly #writeUntyped: WriteJson = (value) => writeUntyped(value, this.#writeUntyped, this.#writeUntypedObject)
+
+  readonly #writeUntypedObject: WriteJson = (value) => {
+    const { toJSON } = Object(value) as { toJSON?: () => ConnectValue }
+    if (
+      this.#options.rejectsUntypedObjects ||
+      (typeof value !== 'bigint' && !(value instanceof Decimal) && typeof toJSON !== 'function')
+    ) {
+      const remedy = this.#options.rejectsUntypedObjects ? ", or set the converter's exact.values=true" : ''
+      throw new DataError(
+        `${described(value)} can only be written with a schema. Convert it to a string or a number${remedy}`,
+      )
+    }
+    if (typeof value === 'bigint' || value instanceof Decimal) return value.toString()
+    // The toJSON of an invalid date returns null.
+    if (value instanceof Date && Number.isNaN(value.getTime())) throw new DataError('a date is invalid')
+    return this.#writeUntyped(toJSON!.call(value))
+  }
 
   /** Returns the role of a schema whose values came from JSON, and are written back as they were. */
   #jsonRoleOf(schema: ConnectSchema) {
@@ -260,7 +274,7 @@ function reject(value: ConnectValue, schema: ConnectSchema): never {
   throw new DataError(`${described(value)} is not a valid ${schema.type}`)
 }
 
-function writeUntyped(value: ConnectValue, writeItem: WriteJson): string {
+function writeUntyped(value: ConnectValue, writeItem: WriteJson, writeObject: WriteJson): string {
   switch (kindOfValue(value)) {
     case 'null':
       return 'null'
@@ -291,7 +305,7 @@ function writeUntyped(value: ConnectValue, writeItem: WriteJson): string {
     case 'date':
     case 'bigint':
     case 'other':
-      throw new DataError(`${described(value)} can only be written with a schema`)
+      return writeObject(value)
   }
 }
 
@@ -303,7 +317,7 @@ function entriesOf(value: ConnectValue): Entries | undefined {
 }
 
 function objectText(entries: Entries, writeValue: WriteJson): string {
-  return `{${entries.map(([key, value]) => `${quoteJsonUtf8(String(key))}:${writeValue(value)}`).join(',')}}`
+  return `{${entries.map(([key, value]) => `${quoteJsonUtf8(String(key))}:${writeField(String(key), writeValue, value)}`).join(',')}}`
 }
 
 function namedEntriesText(entries: Entries, writeKey: WriteJson, writeValue: WriteJson): string {

@@ -5,10 +5,13 @@ import {
   fieldOf,
   isPlainObject,
   JsonValueReader,
+  kindOfValue,
   parseJson,
   setOwn,
   TypedNumber,
 } from '@ottla/connect-data'
+
+const DEPTH_MAX = 1_000
 
 const readJson = new JsonValueReader({ replacesNull: false, keepsLargeIntegers: true, keepsNumbers: true }).readerOf(
   null,
@@ -37,6 +40,36 @@ export function toOrdinary(value: ConnectValue, schema: ConnectSchema | null | u
     else if (typeof item === 'string') for (const entry of Object.entries(parse(item) ?? {})) setOwn(copy, ...entry)
   }
   return copy
+}
+
+/**
+ * Replaces the objects for which Connect has no type, such as a driver's IDs and rows, as `JSON.stringify` would. It copies
+ * only what it changes.
+ */
+export function fromOrdinary(value: unknown, path: string, depth = 0): ConnectValue {
+  const given = value as ConnectValue
+  if (typeof value !== 'object' && typeof value !== 'function' && typeof value !== 'symbol') return given
+  if (depth > DEPTH_MAX)
+    throw new TypeError(`the transform returned an object that contains itself, or has over ${DEPTH_MAX} levels`)
+  if (Array.isArray(value)) {
+    const items = value.map((item) => fromOrdinary(item, path, depth + 1))
+    return items.every((item, at) => Object.is(item, value[at])) ? value : items
+  }
+  if (isPlainObject(given)) {
+    const entries = Object.entries(given).map(
+      ([name, item]) => [name, fromOrdinary(item, `${path}.${name}`, depth + 1)] as const,
+    )
+    return entries.every(([name, item]) => Object.is(item, given[name])) ? given : Object.fromEntries(entries)
+  }
+  if (kindOfValue(given) !== 'other') return given
+  const object = Object(value) as { readonly toJSON?: unknown }
+  if (typeof object.toJSON === 'function') return fromOrdinary(object.toJSON(), path, depth + 1)
+  // `JSON.stringify` would turn a Set, or a promise that lacks its `await`, into an empty object.
+  if (Object.prototype.toString.call(object) !== '[object Object]' || Object.keys(object).length === 0)
+    throw new TypeError(
+      `the transform returned a ${object.constructor.name} as ${path}. Convert it to a plain object, an array, a string or a number`,
+    )
+  return fromOrdinary({ ...object }, path, depth + 1)
 }
 
 function parse(text: string): ConnectValue {

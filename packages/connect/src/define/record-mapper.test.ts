@@ -8,8 +8,10 @@ import { type SimulatedConnect, simulateConnect } from '../testing/simulated-con
 import { connectorContext } from './context.ts'
 import { defineSink, defineSource, defineTransform } from './define.ts'
 import type { TransformResult } from './record-mapper.ts'
+import { formatValueAsJson } from './value-json.ts'
 
-const json = converters.get('org.apache.kafka.connect.json.JsonConverter')!.create({ 'schemas.enable': 'false' })
+const jsonPlugin = converters.get('org.apache.kafka.connect.json.JsonConverter')!
+const json = jsonPlugin.create({ 'schemas.enable': 'false' })
 const order = schemas.struct(
   { id: schemas.int32(), total: schemas.decimal(2), note: schemas.string() },
   { name: 'Order' },
@@ -21,10 +23,11 @@ async function open(change: (value: object) => TransformResult, fields?: Record<
   const mapper = defineTransform({ name: 'T', settings: {}, ...(fields && { fields }), start }).create({})
   const context = connectorContext()
   await mapper.open(context)
-  return async (value: ConnectValue, valueSchema: ConnectSchema | null) => {
+  return async (value: ConnectValue, valueSchema: ConnectSchema | null, converts = true) => {
     const [record] = await mapper.map(sourceRecord({ topic: 't', value, valueSchema }), context)
+    if (!converts) return { record: record!, schema: record!.valueSchema!, written: undefined }
     const bytes = (await json.fromConnectData('t', record!.valueSchema, record!.value)) as Uint8Array
-    return { schema: record!.valueSchema!, written: JSON.parse(Buffer.from(bytes).toString()) }
+    return { record: record!, schema: record!.valueSchema!, written: JSON.parse(Buffer.from(bytes).toString()) }
   }
 }
 
@@ -95,9 +98,32 @@ test.each([
   [{ id: 1 }, 'the unknown property id'],
   [{ value: undefined }, "undefined as the record's value"],
   ['text', 'returned a string'],
+  [{ value: { customer: { rows: [Promise.resolve()] } } }, 'returned a Promise as value.customer.rows'],
 ])('rejects the result %j', async (result, message) => {
   const map = await open(() => result as never)
   await expect(map(placed, order)).rejects.toThrow(message)
+})
+
+class Row {
+  readonly _id = new URL('https://example.com/7')
+  readonly since = new Date(0)
+}
+
+test.each([
+  [null, '1970-01-01T00:00:00.000Z'],
+  [order, 0],
+])("writes a driver's row with its date and its ID, for an input with the schema %j", async (schema, since) => {
+  const map = await open(() => ({ value: { id: 1, customer: new Row() } }))
+  const { record } = await map(placed, schema, false)
+  const exact = jsonPlugin.create({ 'schemas.enable': 'false', 'exact.values': 'true' })
+  const bytes = (await exact.fromConnectData('t', record.valueSchema, record.value)) as Uint8Array
+  for (const text of [formatValueAsJson(record), Buffer.from(bytes).toString()])
+    expect(JSON.parse(text)).toEqual({ id: 1, customer: { _id: 'https://example.com/7', since } })
+})
+
+test('names the field and the remedy if a converter rejects a date without a schema, as in Java', async () => {
+  const map = await open(() => ({ value: { customer: new Row() } }))
+  await expect(map(placed, null)).rejects.toThrow(/in the field customer.since, .*exact.values=true/)
 })
 
 /** Drops 2, rejects 3, and makes two records of 4. Earlier records take longer. */

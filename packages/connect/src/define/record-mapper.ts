@@ -3,7 +3,7 @@ import { isThenable } from '@ottla/client/internal/user-code'
 import { ConfigError, type ConnectSchema, type ConnectValue, isPlainObject } from '@ottla/connect-data'
 import type { RecordMapper, TransformContext } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
-import { toOrdinary } from './ordinary-value.ts'
+import { fromOrdinary, toOrdinary } from './ordinary-value.ts'
 import { SchemaFollower } from './schema-follower.ts'
 
 /** The parts of a record that a transform changes. The others stay as they are. */
@@ -53,7 +53,7 @@ export function createMapper<Settings>(
       if (!CHANGEABLE.has(name)) continue
       // A misspelt field would otherwise make a tombstone, or leave the record unchanged.
       if (part === undefined) throw new TypeError(`the transform returned undefined as the record's ${name}`)
-      changed[name] = part
+      changed[name] = name === 'key' || name === 'value' ? fromOrdinary(part, name) : part
     }
     for (const [name, follower] of [
       ['key', keys],
@@ -61,7 +61,7 @@ export function createMapper<Settings>(
     ] as const) {
       const schema = record[`${name}Schema`]
       if (name in changes && changed[`${name}Schema`] === schema)
-        changed[`${name}Schema`] = follower.follow(changes[name] as ConnectValue, schema)
+        changed[`${name}Schema`] = follower.follow(changed[name] as ConnectValue, schema)
     }
     return changed as R
   }

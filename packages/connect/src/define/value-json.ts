@@ -5,6 +5,7 @@ const writer = new JsonWriter({ writesNumericDecimals: true, replacesNull: 'requ
 /**
  * Returns a record's value as JSON, with all digits of its numbers, as the HTTP sink sends it. `JSON.stringify` throws
  * for a 64-bit integer, and writes a decimal as a string. Bytes become Base64, and a timestamp becomes milliseconds.
+ * A `Date` without a schema becomes an ISO string.
  *
  * @example
  * ```ts

@@ -59,7 +59,7 @@ export class JsonConverter extends DataAndHeaderConverter {
       writesNumericDecimals: /numeric/i.test(this.#settings['decimal.format']),
       replacesNull,
       hasEnvelope: this.#settings['schemas.enable'],
-      rejectsUntypedDecimals: !isExact,
+      rejectsUntypedObjects: !isExact,
     })
     this.#options = { replacesNull, keepsLargeIntegers, keepsNumbers: isExact }
     this.#defaultsReader = new JsonValueReader(this.#options)
