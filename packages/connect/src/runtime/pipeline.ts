@@ -20,6 +20,8 @@ import { knownPlugin, type Plugins } from './plugins.ts'
 
 /** The pipeline stage at which a record failed, as named in dead letter headers. */
 export interface Stage {
+  /** A transform's name in the connector's settings. */
+  readonly alias?: string
   readonly name:
     | 'KEY_CONVERTER'
     | 'VALUE_CONVERTER'

@@ -52,7 +52,9 @@ it('takes the timestamp and the partition from columns, and reports updates and 
   expect(apply(placed)).toMatchObject({ timestamp: 1_704_067_200_123, partition: 2 })
   expect(apply({}, 'u')).toBeNull()
   expect(() => apply({ 'table.op.invalid.behavior': 'fatal' }, 'u')).toThrow('was updated')
-  expect(() => apply({ 'route.by.field': 'kind' })).toThrow('has no column kind')
+  expect(() => apply({ 'route.by.field': 'kind', 'table.field.event.payload': 'body' })).toThrow(
+    /has no column kind, body. Name your columns in \S+route.by.field, \S+event.payload\. .*its columns are id, /,
+  )
 })
 
 it.each([

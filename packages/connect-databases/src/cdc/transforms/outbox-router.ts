@@ -1,4 +1,5 @@
 import {
+  ConfigError,
   type ConnectorContext,
   type ConnectRecord,
   type ConnectSchema,
@@ -9,6 +10,7 @@ import {
   type SettingsOf,
   schemas,
 } from '@ottla/connect'
+import { addDetails } from '@ottla/connect/internal/error-text'
 import { JavaPattern } from '@ottla/java-compat/regex'
 import type { Gap } from '@ottla/platform/gaps'
 import { z } from 'zod'
@@ -26,6 +28,15 @@ const UNITS_PER_MS: ReadonlyMap<string | undefined, number> = new Map([
   ['io.debezium.time.MicroTimestamp', 1e3],
   ['io.debezium.time.NanoTimestamp', 1e6],
 ])
+
+const COLUMN_SETTINGS = [
+  'route.by.field',
+  'table.field.event.id',
+  'table.field.event.key',
+  'table.field.event.payload',
+  'table.field.event.timestamp',
+  'table.field.event.schema.version',
+] as const
 
 const column = (fallback: string, description: string) => z.string().default(fallback).describe(description)
 
@@ -133,13 +144,17 @@ export class OutboxRouter {
   readonly #schemas = new SchemaCache()
   readonly #logger: ConnectorContext['logger'] | undefined
   readonly #onLoss: ((problem: Gap | string) => void) | undefined
+  /** The first part of the settings' names, as the user writes them. */
+  readonly #prefix: string
   readonly #topicsWithUpdates = new Set<string>()
 
   constructor(
     given: SettingsOf<typeof outboxSettings>,
     logger: ConnectorContext['logger'] | undefined,
     onLoss?: (problem: Gap | string) => void,
+    prefix: 'table' | 'collection' = 'table',
   ) {
+    this.#prefix = prefix
     this.#onLoss = onLoss
     this.#settings = given
     this.#logger = logger
@@ -157,7 +172,11 @@ export class OutboxRouter {
     const event = record.value as Struct
     if (event.op === 'u') this.#reportUpdate(record.topic)
     if (event.op === 'u' || !event.after) return null
-    const row = new OutboxRow(event.after as Struct, fieldSchemaOf(record.valueSchema, 'after') ?? null)
+    const row = new OutboxRow(
+      event.after as Struct,
+      fieldSchemaOf(record.valueSchema, 'after') ?? null,
+      this.#explainMissing,
+    )
     const route = row.get(given['route.by.field']).value
     const topic = typeof route === 'string' ? this.#topicOf(route) : ''
     if (given['route.invalid.behavior'] === 'keep' && !TOPIC_NAME.test(topic)) {
@@ -186,6 +205,23 @@ export class OutboxRouter {
       timestamp: this.#timestampOf(row) ?? (event.ts_ms as number | null | undefined) ?? null,
       headers: [...record.headers, { key: 'id', ...row.get(given['table.field.event.id']) }, ...at('header')],
     }
+  }
+
+  /** Names all missing columns at once, so that the user needs only one correction. */
+  readonly #explainMissing = (row: OutboxRow): DataError => {
+    const given = this.#settings
+    const placed = given['table.fields.additional.error.on.missing'] ? this.#placements : []
+    const missing = [
+      ...COLUMN_SETTINGS.map((setting) => ({ setting, column: given[setting] })),
+      ...placed.map(({ column }) => ({ setting: 'table.fields.additional.placement', column })),
+    ].filter(({ column }) => column !== '' && !row.has(column))
+    const settings = new Set(
+      missing.map(({ setting }) => `transforms.<alias>.${setting.replace(/^table/, this.#prefix)}`),
+    )
+    const message = `${row.schema?.name ?? 'an outbox row'} has no column ${missing.map(({ column }) => column).join(', ')}. Name your columns in ${[...settings].join(', ')}. If this is not the outbox, limit the transform to that with a predicate`
+    return new DataError(addDetails(message, `its columns are ${row.columns.join(', ')}`), {
+      cause: new ConfigError(message),
+    })
   }
 
   #topicOf(route: string): string {
@@ -263,9 +299,16 @@ class OutboxRow {
   readonly schema: ConnectSchema | null
   readonly #values: Struct
 
-  constructor(values: Struct, schema: ConnectSchema | null) {
+  readonly #explainMissing: (row: OutboxRow) => DataError
+
+  constructor(values: Struct, schema: ConnectSchema | null, explainMissing: (row: OutboxRow) => DataError) {
+    this.#explainMissing = explainMissing
     this.#values = values
     this.schema = schema
+  }
+
+  get columns(): string[] {
+    return this.schema?.fields?.map(({ name }) => name) ?? Object.keys(this.#values)
   }
 
   has(column: string): boolean {
@@ -273,11 +316,7 @@ class OutboxRow {
   }
 
   get(column: string): Typed {
-    if (!this.has(column)) {
-      throw new DataError(
-        `${this.schema?.name ?? 'an outbox row'} has no column ${column}; use a predicate to route only the outbox table`,
-      )
-    }
+    if (!this.has(column)) throw this.#explainMissing(this)
     return { schema: fieldSchemaOf(this.schema, column) ?? null, value: valueAt(this.#values, column) }
   }
 }
