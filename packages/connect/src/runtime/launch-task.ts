@@ -21,6 +21,7 @@ async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void
     const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
     scope.onClose(() => pipeline.close())
     pipeline.watchLosses(scope.gaps.noteLoss)
+    await scope.badRecords.load()
     for (const { slot } of pipeline.mappers) await slot.open(scope)
     if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)
     else await new SinkRunner(scope, pipeline, plugin).run()

@@ -8,6 +8,7 @@ import type { TaskContext, WorkerProvided } from '../define/connector.ts'
 import { parseTaskSettings, type WorkerConfig, workerSettings } from '../settings/worker-settings.ts'
 import type { NoteChanges, NoteKind } from '../storage/connector-notes.ts'
 import { NEVER_GIVE_UP } from '../storage/topic-log.ts'
+import { BadRecordLimit } from './bad-record-limit.ts'
 import { BrokerAccess } from './broker-access.ts'
 import type { ClientLease, ClientRole, Clients } from './clients.ts'
 import { type Diagnosis, diagnose, type LoginScope, OutagePolicy } from './outage-policy.ts'
@@ -50,6 +51,7 @@ export class TaskScope {
   readonly gaps: TaskGaps
   readonly policy: OutagePolicy
   readonly waits: TaskWaits
+  readonly badRecords = new BadRecordLimit(this)
   readonly brokers = new BrokerAccess(this)
   /** Notified when the task is paused, resumed or stopped. */
   readonly changes = new Changes()
@@ -201,22 +203,6 @@ export class TaskScope {
       fail(error)
     }
     return isThenable(result) ? Promise.resolve(result as PromiseLike<T>).then(end, fail) : end(result as T)
-  }
-
-  /** Reports that the task retries a record instead of setting one more aside. */
-  reportBadRecordLimit(waiter: 'call' | 'converter', error: unknown): void {
-    const reason = `${this.badRecordsMax} consecutive records were set aside, so the next one is retried: ${messageOf(error)}`
-    this.waits.set(
-      waiter,
-      reason,
-      'Fix the cause. If the records really are bad, raise task.bad.records.consecutive.max',
-    )
-    this.logger.error({ error }, 'stopped at a failing record, because too many before it were set aside')
-  }
-
-  get badRecordsMax(): number {
-    const count = this.config['task.bad.records.consecutive.max']
-    return count < 0 ? Infinity : count
   }
 
   /** Runs a step whose failure, as in Kafka, is logged and does not fail the task, unless it is an assertion. */

@@ -1,5 +1,5 @@
 import { isTransientFailure } from '@ottla/client'
-import { ConnectError, RetriableError } from '@ottla/connect-data'
+import { ConfigError, ConnectError, RetriableError } from '@ottla/connect-data'
 import { AssertionError, backoffAfter, type LogFields, messageOf, pushAll } from '@ottla/platform'
 import { RegistryClientError } from '@ottla/serdes'
 import { parseConfig } from '../config/config-def.ts'
@@ -129,8 +129,8 @@ export class Tolerance<Item> {
     // queue.
     if (this.isTolerant || !isTransientFailure(error)) this.#options.onFailure?.(failure)
     if (!this.isTolerant) {
-      const cause = `${stage.label} failed at ${place}: ${messageOf(error)}`
-      const message = addRemedy(cause, this.#findRemedies(failure).join('. '))
+      const reason = messageOf(error).replaceAll('transforms.<alias>', () => `transforms.${stage.alias ?? '<alias>'}`)
+      const message = this.#findRemedies(failure).reduce(addRemedy, `${stage.label} failed at ${place}: ${reason}`)
       const mayRestart = classify(error) === 'login' && this.#scope.policy.outlasts('errors.retry.timeout')
       throw mayRestart ? new ConnectError(message, { cause: error }) : finalError(message, error)
     }
@@ -150,6 +150,8 @@ export class Tolerance<Item> {
     if (classify(error) === 'login') return ['Check its credentials and permissions']
     // The task would not skip the record for an outage.
     if (isTransientFailure(error)) return ['To wait for the end of an outage, set errors.retry.timeout=-1']
+    // The message names the wrong settings, which affect every record.
+    if (error instanceof Error && error.cause instanceof ConfigError) return []
     const status = error instanceof Error && error.cause instanceof RegistryClientError ? error.cause.status : undefined
     // These affect every record with that schema, so skipping would discard them all.
     if (status === 404) return [NOT_FOUND_REMEDY]
@@ -194,6 +196,7 @@ export class Tolerance<Item> {
     // A failure stops the task, which ends the other retries. Running calls get the time to end before the mapper is closed.
     await Promise.all(workers.map((worker) => worker.catch((error: unknown) => scope.fail(error))))
     scope.signal.throwIfAborted()
+    if (mapper === this.#options.pipeline.mappers.at(-1) && results.some(Boolean)) scope.badRecords.end('converter')
     return results
   }
 
@@ -243,7 +246,7 @@ export class Tolerance<Item> {
     failureCount: number,
     deadlineMs: number,
   ): number | undefined {
-    const { clock, context, logger, policy, waits, badRecordsMax } = this.#scope
+    const { clock, context, logger, policy, waits, badRecords } = this.#scope
     const failure = diagnose(error, stage.name === 'TRANSFORMATION' ? 'connector' : 'pipeline', clock.now())
     const isAwaited = policy.awaits(failure)
     // With `errors.tolerance=all`, an outage of a service that a converter or transform needs would make the task
@@ -254,9 +257,11 @@ export class Tolerance<Item> {
         : (isAwaited || failure.kind === 'outage') && policy.outlasts('errors.retry.timeout')
     const leftMs = isOutage ? Infinity : deadlineMs - clock.monotonicMs()
     if (!(isOutage || isAwaited || error instanceof RetriableError) || leftMs <= 0) {
-      const badCount = mapper !== undefined && this.isTolerant && !substitute ? (this.#badCounts.get(mapper) ?? 0) : -1
-      if (badCount < badRecordsMax) return undefined
-      this.#scope.reportBadRecordLimit('converter', error)
+      if (mapper === undefined || !this.isTolerant || substitute) return undefined
+      const position = this.#options.formatSourcePosition(item)
+      if (badRecords.wasReachedAt(position)) this.#badCounts.set(mapper, badRecords.max)
+      if ((this.#badCounts.get(mapper) ?? 0) < badRecords.max) return undefined
+      badRecords.report('converter', position, error)
       return delayAfter(failure, failureCount)
     }
     // An unknown error can be a bug that one record triggers, and the user then has to find that record.

@@ -7,7 +7,7 @@ import type { OffsetTable } from './offset-table.ts'
 /** A source's open transaction holds back the offset topic, which must not hold back other connectors. */
 const CATCH_UP_MS = 5_000
 
-export type NoteKind = 'gap' | 'acknowledged' | 'position' | 'waiting' | 'login' | 'dead-letters'
+export type NoteKind = 'gap' | 'acknowledged' | 'position' | 'waiting' | 'login' | 'dead-letters' | 'bad-records'
 /** Notes by their IDs. Null deletes one. */
 export type NoteChanges = Readonly<Record<string, object | null>>
 

@@ -44,7 +44,7 @@ export class SinkWriter {
       attempts: 1,
       backoffMs: 0,
       needsEvidence: false,
-      consecutiveDeadLettersMax: parts.scope.badRecordsMax,
+      consecutiveDeadLettersMax: parts.scope.badRecords.max,
       attemptsMsMax: Infinity,
     })
   }
@@ -117,6 +117,7 @@ export class SinkWriter {
     // A task that has caught the error of a gap has not written its batch.
     if (scope.gaps.stopError !== undefined) return this.#cancel(call)
     if (records.length > 0 && slot.buffering === 'none') scope.noteLogin('connector')
+    if (records.length > 0) scope.badRecords.end('call')
     this.#finish(call, records, flushes)
     return records
   }
@@ -182,9 +183,12 @@ export class SinkWriter {
     this.isSuspect = false
     if (hasBuffered || call === undefined) return
     const failure = { kind: 'bad', error, isTimeout: false, retryAfterMs: 0 } as const
-    const decision = this.#schedule.onFailed(call, failure, true, scope.clock.monotonicMs())
-    if (decision === 'dead-letter-limit') {
-      scope.reportBadRecordLimit('call', error)
+    const position = formatBatch(call.items.flat())
+    const wasAtLimit = scope.badRecords.wasReachedAt(position)
+    if (wasAtLimit) this.#cancel(call)
+    const decision = wasAtLimit ? undefined : this.#schedule.onFailed(call, failure, true, scope.clock.monotonicMs())
+    if (wasAtLimit || decision === 'dead-letter-limit') {
+      scope.badRecords.report('call', position, error)
       this.#backOff((failureCount) => delayAfter(diagnose(error), failureCount))
     } else if (decision === 'set-aside') {
       const records = this.#schedule.next(Infinity)!.items[0]!
