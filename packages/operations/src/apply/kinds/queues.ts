@@ -95,22 +95,23 @@ export const queues: Adapter<ReadonlyMap<string, QueueState>, Work> = {
   },
 }
 
+/** Returns the offsets of the share groups that exist and match. */
+async function readShareOffsets({ admin }: Client, matches: (groupId: string) => boolean) {
+  const groups = (await admin.groups.list()).filter(
+    ({ groupId, protocolType }) => protocolType === 'share' && matches(groupId),
+  )
+  return groups.length === 0 ? [] : admin.groups.share.offsets(groups.map(({ groupId }) => ({ groupId })))
+}
+
 /** Returns the topics of each share group. */
-async function listShareGroups({ admin }: Client): Promise<Map<string, string[]>> {
-  const groups = (await admin.groups.list()).filter(({ protocolType }) => protocolType === 'share')
-  if (groups.length === 0) return new Map()
-  const found = succeeded(await admin.groups.share.offsets(groups.map(({ groupId }) => ({ groupId }))))
+async function listShareGroups(client: Client): Promise<Map<string, string[]>> {
+  const found = succeeded(await readShareOffsets(client, () => true))
   return new Map(found.map(({ groupId, offsets }) => [groupId, [...new Set(offsets.map(({ topic }) => topic))]]))
 }
 
 /** Returns the groups whose start offset has moved. One that does not exist or is hidden only gets no warning. */
-async function listStarted({ admin }: Client, names: readonly string[]): Promise<Set<string>> {
-  if (names.length === 0) return new Set()
-  const existing = (await admin.groups.list()).filter(
-    ({ groupId, protocolType }) => protocolType === 'share' && names.includes(groupId),
-  )
-  const found =
-    existing.length === 0 ? [] : await admin.groups.share.offsets(existing.map(({ groupId }) => ({ groupId })))
+async function listStarted(client: Client, names: readonly string[]): Promise<Set<string>> {
+  const found = names.length === 0 ? [] : await readShareOffsets(client, (groupId) => names.includes(groupId))
   return new Set(
     found.flatMap((one) =>
       one.error === undefined && one.offsets.some((at) => at.error === undefined && at.startOffset > 0)
