@@ -34,6 +34,7 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
     const lookUp = (record: StreamRecord<K, V>, chosen: KT | null) => {
       const { key, value, timestamp } = record
       const tableKey = chosen ?? null
+      if (key === null && tableKey === null && !isLeft) return context.dropIncomplete(record)
       const found =
         tableKey === null ? null : table.isVersioned ? table.readAt(tableKey, timestamp) : table.read(tableKey)
       for (const lookups of recent) lookups.add(tableKey, timestamp)
@@ -42,7 +43,8 @@ export function lookingUp<K, V, KT, VT, J>(options: TableLookupOptions<K, V, KT,
         return continueWith(join(value, found?.value ?? null, key, tableKey), record, forward)
     }
     const joined = (record: StreamRecord<K, V>) => continueWith(keyOf(record.key, record.value), record, lookUp)
-    if (waiting === undefined) return (record) => (record.value === null ? undefined : joined(record))
+    if (waiting === undefined)
+      return (record) => (record.value === null ? context.dropIncomplete(record) : joined(record))
     const buffer = context.getStateStore<JoinBuffer<K, V>>(waiting.store)
     const clock = context.streamClock(waiting.store)
     const joinDue = (): MaybePromise<void> => {
