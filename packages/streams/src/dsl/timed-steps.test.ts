@@ -199,3 +199,8 @@ it.each(['streamTime', 'wallClock'] as const)('gives only input tombstones metad
   await driver.advanceWallClockTime(5000)
   expect(expired).toEqual(['silent'])
 })
+
+it('rejects a keyless partner in unmatched, which could never match', async () => {
+  const { writeOther } = drive((input, other) => input.unmatched(other, { within: '1s', store: 'alone' }))
+  await expect(writeOther(null, 'paid', 0)).rejects.toThrow('unmatched needs records with a key')
+})

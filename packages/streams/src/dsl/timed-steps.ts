@@ -6,7 +6,7 @@ import { GraphNode } from '../graph/graph-node.ts'
 import { whenReady } from '../maybe-promise.ts'
 import { rememberingWithin, seenStore } from '../operators/duplicates.ts'
 import { operator } from '../operators/operator.ts'
-import { filtering, mappingValues, type ValueMapper } from '../operators/stateless.ts'
+import { filtering, type ValueMapper } from '../operators/stateless.ts'
 import { rejectUnknown } from '../option-names.ts'
 import type { Processor, ProcessorContext } from '../processor.ts'
 import { StreamRecord } from '../record.ts'
@@ -118,7 +118,12 @@ export function findUnmatched<K, V, R>(
       return context.forward(record)
     })
   const left = append(keyed, `${store}-timely`, timely)
-  const marks = append(other, `${store}-mark`, () => mappingValues((value: R) => (value === null ? null : true)), true)
+  const marking = () =>
+    operator<K, R, K, true | null>(
+      (context) => (record) =>
+        context.forward(record.withValue(requireKey('unmatched', record).value === null ? null : true)),
+    )
+  const marks = append(other, `${store}-mark`, marking, true)
   const right = partitionedByKey({ ...marks, key: other.key ?? keyed.key, value: boolean() }, `${store}-other`)
   const joiner = (value: V | null, match: boolean | null) => (match === null ? value : MATCHED)
   const joined = joinStreams('left', left, right, joiner, windows, { name: store, store, isInMemory })
