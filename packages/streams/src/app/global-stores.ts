@@ -5,7 +5,9 @@ import { StateFailure } from '../disk/state-failure.ts'
 import type { TaskState } from '../disk/task-state.ts'
 import { StreamsError } from '../errors.ts'
 import { Task } from '../runtime/task.ts'
+import type { RecordToWrite } from '../runtime/task-host.ts'
 import { subtopologiesOf } from '../topology/subtopologies.ts'
+import { GlobalDeadLetters } from './global-dead-letters.ts'
 import type { Instance } from './instance.ts'
 import { logBounds } from './log-bounds.ts'
 import type { ChangelogBounds } from './tasks/changelog.ts'
@@ -40,6 +42,7 @@ export class GlobalStores {
   readonly #instance: Instance
   readonly #wakeup: Wakeup
   readonly #feeds: PartitionFeeds
+  readonly #deadLetters: GlobalDeadLetters
   #opened: { readonly task: Task; readonly state: TaskState } | undefined
   #readers: Reader[] = []
   #isStopping = false
@@ -49,6 +52,7 @@ export class GlobalStores {
   constructor(instance: Instance) {
     const { client, processId, settings } = instance
     this.#instance = instance
+    this.#deadLetters = new GlobalDeadLetters(instance)
     this.#wakeup = new Wakeup(client.clock)
     this.#feeds = new PartitionFeeds({
       cluster: client.cluster,
@@ -107,6 +111,7 @@ export class GlobalStores {
     this.#instance.globalStores.clear()
     this.#opened?.task.close()
     await this.#opened?.state.close()
+    await this.#deadLetters.close()
   }
 
   async #open(partitions: readonly GlobalPartition[]): Promise<void> {
@@ -135,9 +140,11 @@ export class GlobalStores {
   async #openTask() {
     const { topology, directory, settings } = this.#instance
     const state = await directory!.openTask('global')
-    // Output is discarded: global processors have no sinks or changelogs, and every instance would write the same dead
-    // letter.
-    const output = { send: () => {}, isInterrupted: () => this.#isStopping }
+    // Global processors have no sinks or changelogs, so their only output is dead letters.
+    const output = {
+      send: (letter: RecordToWrite) => this.#deadLetters.add(letter),
+      isInterrupted: () => this.#isStopping,
+    }
     const host = { ...instanceHost(this.#instance, state, output), cacheMaxBytes: 0 }
     const nodes = subtopologiesOf(topology).flatMap((one) => (one.isGlobal ? one.nodes : []))
     const task = new Task({
@@ -187,6 +194,7 @@ export class GlobalStores {
         count += await this.#read(this.#readers.filter((one) => one.store === store))
       await task.punctuateByWallClock()
     } else this.#pausedMs ??= client.clock.now()
+    if (!this.#deadLetters.isEmpty) await this.#deadLetters.write()
     await state.spill()
     const nowMs = client.clock.monotonicMs()
     if (count > 0) this.#unsavedSinceMs ??= nowMs
@@ -281,6 +289,8 @@ export class GlobalStores {
   }
 
   async #checkpoint(): Promise<void> {
+    // A restart must meet a record again if its dead letter is not yet written.
+    if (!this.#deadLetters.isEmpty) return
     const { task, state } = this.#opened!
     this.#unsavedSinceMs = undefined
     await task.flush()

@@ -330,6 +330,45 @@ describe('an asynchronous function with the safe defaults', () => {
       expect(await scene.read('dead')).toEqual([])
     }))
 
+  it('sets a bad record of a global table aside, and goes on with the table', () =>
+    Scene.run(async (scene) => {
+      const builder = new StreamsBuilder({ defaults: text })
+      const prices = builder.globalTable('table', { store: 'prices', value: json() })
+      builder
+        .stream('in')
+        .join(
+          prices,
+          () => 'k',
+          (value, price) => `${value}${price}`,
+        )
+        .to('out')
+      await scene.client.produce(
+        'table',
+        ['{', '7'].map((value) => ({ key: 'k', value })),
+      )
+      await scene.start('one', builder.build(), { ...SAFE, deserializationExceptionHandler: logAndContinue })
+      await scene.write('in', 'a')
+      await scene.expectRecords('out', ['a7'])
+      expect(await scene.read('dead')).toEqual(['{'])
+    }))
+
+  it('applies the limit of consecutive dead letters in front of a call', () =>
+    Scene.run(async (scene) => {
+      const bad = new Set([...'abcd'])
+      const topology = build((input) =>
+        input
+          .mapValues(async (value) => rejecting(bad)(value))
+          .call(async (value) => value, { name: 'next' })
+          .to('out'),
+      )
+      await scene.start('one', topology, { ...SAFE, consecutiveDeadLettersMax: 2 })
+      await scene.write('in', ...'abcde')
+      await scene.world.sleep(30_000)
+      expect(await scene.read('dead')).toEqual([...'ab'])
+      bad.clear()
+      await scene.expectRecords('out', [...'cde'])
+    }))
+
   it('retries a record instead of exceeding the limit of consecutive dead letters', () =>
     Scene.run(async (scene) => {
       const bad = new Set([...'abdefg'])

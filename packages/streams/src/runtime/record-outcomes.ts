@@ -42,6 +42,8 @@ export class RecordOutcomes {
   readonly #task: Owner
   #record: RecordToProcess | undefined
   #verdict: Verdict | undefined
+  /** The consecutive records on which an asynchronous step in front of a call has failed. */
+  #failedAheadCount = 0
   /** The late letters that are not written yet, by the input record or the delayed update that they are about. */
   readonly #late = new Map<object, LateLetter[]>()
 
@@ -103,6 +105,12 @@ export class RecordOutcomes {
     this.end()
   }
 
+  /** Ends the reading ahead of a record. */
+  endAhead(): void {
+    if (this.ahead?.failures.length === 0 && this.ahead.outage === undefined) this.#failedAheadCount = 0
+    this.ahead = undefined
+  }
+
   /** Handles the failure of a step. Throws unless the record is skipped or retried. */
   fail(handler: FailureHandler, failure: Failure, isAsynchronous = false): void {
     const { source, error } = failure
@@ -115,7 +123,8 @@ export class RecordOutcomes {
     const isOutage = canRetry && this.canWait && this.#classify(error).kind === 'outage'
     // A rejection arrives at any time, and is about an earlier record, which the next commit would cover.
     if (this.ahead !== undefined && failure.kind !== 'production') {
-      if (isOutage) this.ahead.outage = { error }
+      const reason = isOutage ? error : canRetry && this.#countAhead(failure)
+      if (isOutage || reason) this.ahead.outage = { error: reason }
       else this.ahead.failures.push(() => this.fail(handler, failure))
       return
     }
@@ -228,8 +237,17 @@ export class RecordOutcomes {
       runs.set(id, count + 1)
       return { kind: 'skip', skip }
     }
-    const text = `${limit} consecutive records became dead letters (consecutive.dead.letters.max), so ${failure.step} retries the next one. Fix the cause, or restart to allow as many again: ${messageOf(failure.error)}`
-    return { kind: 'wait', error: new DeadLetterLimit(text, { cause: failure.error }) }
+    return { kind: 'wait', error: describeLimit(limit, failure) }
+  }
+
+  /** In its turn, a record could not repeat the steps in front of its calls, so the limit applies when it is read. */
+  #countAhead(failure: Failure): DeadLetterLimit | undefined {
+    const { consecutiveDeadLettersMax: limit, deadLetterTopic } = this.#task.settings
+    if (limit === undefined || deadLetterTopic === undefined || this.#task.host.setbacks === undefined) return undefined
+    if (this.ahead!.failures.length > 0) return undefined
+    if (this.#failedAheadCount >= limit) return describeLimit(limit, failure)
+    this.#failedAheadCount++
+    return undefined
   }
 
   #carryOut(record: RecordToProcess, verdict: Verdict): void {
@@ -250,4 +268,9 @@ export class RecordOutcomes {
     setbacks.skipNextTime(record, skip)
     throw new Rollback(skip.warning, { cause: skip.error })
   }
+}
+
+function describeLimit(limit: number, failure: Failure): DeadLetterLimit {
+  const text = `${limit} consecutive records became dead letters (consecutive.dead.letters.max), so ${failure.step} retries the next one. Fix the cause, or restart to allow as many again: ${messageOf(failure.error)}`
+  return new DeadLetterLimit(text, { cause: failure.error })
 }

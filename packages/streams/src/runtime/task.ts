@@ -204,9 +204,7 @@ export class Task implements StoreContext, TaskWork {
     bare: RecordToProcess,
     ahead: AheadRecord,
   ): MaybePromise<StreamRecord<unknown, unknown> | undefined> {
-    const leave = () => {
-      this.outcomes.ahead = undefined
-    }
+    const leave = () => this.outcomes.endAhead()
     this.outcomes.ahead = ahead
     this.#source = bare
     let read: MaybePromise<StreamRecord<unknown, unknown> | undefined>

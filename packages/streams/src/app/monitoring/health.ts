@@ -54,7 +54,10 @@ function checkTask({ task }: LocalTask): Health[] {
   )
   if (wait === undefined) return found
   const { cause } = Object(wait.error) as { readonly cause?: unknown }
-  if (wait.error instanceof DeadLetterLimit) return [createHealth('dead-letter-limit', wait.reason, wait.sinceMs)]
+  if (wait.error instanceof DeadLetterLimit) {
+    const remedy = 'Fix the cause. If the records really are bad, restart the process.'
+    return [{ ...createHealth('dead-letter-limit', wait.reason, wait.sinceMs), remedy }]
+  }
   const text = `the task ${task.id} retries after ${wait.reason}${cause === undefined ? '' : `; caused by ${messageOf(cause)}`}`
   return [createHealth('outage', text, wait.sinceMs), ...found]
 }
