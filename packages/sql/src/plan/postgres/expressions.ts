@@ -270,6 +270,7 @@ export class ExpressionTranslator {
 
   #cast(value: Typed, name: string): Typed {
     const translation = this.#translation
+    if (name === 'unknown' && value.type.kind === name) return value
     const [isVarchar, length] = /^varchar(?:\((\d+)\))?$/.exec(name) ?? []
     if (isVarchar !== undefined) {
       const { node, type } = cast(value, TEXT, translation)
