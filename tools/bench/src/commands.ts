@@ -14,6 +14,7 @@ const OMITTED_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   databases: [...PEER, ...STARTED_BROKERS],
   'first-byte': ['--bootstrap', ...PEER],
   http: PEER,
+  'live-view': ['--bootstrap', ...PEER, ...STARTED_BROKERS],
   memory: ['--only', '--no-librdkafka'],
   mirror: STARTED_BROKERS,
   native: ['--bootstrap', ...PEER, ...STARTED_BROKERS],

@@ -68,6 +68,7 @@ import { benchRegress, type RegressOptions, regressParts } from './regress.ts'
 import { type Column, compareFirstWithEach, type Round, renderSummaries, summarize } from './report.ts'
 import { rerunWithReno } from './same-network.ts'
 import { benchSql, type SqlOptions, sqlColumns } from './sql/index.ts'
+import { benchLiveView, type LiveViewOptions, liveViewColumns } from './sql/live-view.ts'
 import { benchStoreEngines, type StoreEnginesOptions } from './store-engines.ts'
 import { benchStreams, type StreamsOptions, streamsColumns } from './streams.ts'
 import { benchTestBroker, type TestBrokerOptions, testBrokerColumns } from './test-broker.ts'
@@ -177,6 +178,13 @@ export async function main(argv: readonly string[]): Promise<number> {
     .option('--commits <count>', 'offset commits per round', parseNumber, 200_000)
     .option('--only <row...>', 'only rows whose name contains one of these')
     .action((options: GroupsOptions) => report(options, groupsColumns, (onRound) => benchGroups(options, onRound)))
+  command(program, 'live-view', 'a live view of three tables, compared with a materialized view; needs PostgreSQL', 1)
+    .option('--rows <count>', 'items of the larger source; the smaller has a tenth', parseCount, 1_000_000)
+    .option('--rate <changes>', 'changes per second', parseNumber, 200)
+    .option('--seconds <seconds>', 'duration of the changes', parseNumber, 20)
+    .action((options: LiveViewOptions) =>
+      report(options, liveViewColumns, (onRound) => benchLiveView(options, onRound)),
+    )
   command(program, 'queue', 'a worker with empty jobs, compared with BullMQ; needs redis-server')
     .option('--jobs <count>', 'jobs in the backlog', parseCount, 100_000)
     .option('--concurrency <count>', 'slots of the worker', parseCount, 50)

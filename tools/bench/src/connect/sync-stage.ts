@@ -16,14 +16,22 @@ export interface Database extends AsyncDisposable {
 export async function startDatabase(settings: Readonly<Record<string, string>> = {}): Promise<Database> {
   const server = await startPostgres({ max_wal_size: '8GB', ...settings })
   const url = `postgresql://${server.user}:${encodeURIComponent(server.password)}@127.0.0.1:${server.port}/postgres`
+  const connection = await openDatabase(url)
+  return {
+    ...connection,
+    url,
+    sql: (text) => server.sql('postgres', text),
+    [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose]().then(server.stop),
+  }
+}
+
+export async function openDatabase(url: string): Promise<Omit<Database, 'url' | 'sql'>> {
   const address = parseAddress(url)
   const connection = await address.dialect.connect(address)
   return {
-    url,
-    sql: (text) => server.sql('postgres', text),
     write: (sql) => connection.write([{ sql }]),
     select: async (sql) => (await (await connection.openCursor(sql)).read(2))[0]?.[0],
-    [Symbol.asyncDispose]: () => connection.close().then(server.stop),
+    [Symbol.asyncDispose]: () => connection.close(),
   }
 }
 

@@ -160,6 +160,20 @@ export const publishedTables: Readonly<Record<string, PublishedTable>> = {
     },
     labels: { 'grouped count': 'Count by key', 'repartitioned count': 'Count by another column' },
   },
+  'live-view': {
+    args: ['live-view'],
+    columns: {
+      Seconds: own('seconds'),
+      'Times the peer': (row) => (ratio('seconds')(row) ? 1 / ratio('seconds')(row)! : undefined),
+      Growth: own('growth'),
+      'CPU growth': own('cpuGrowth'),
+      'p99 ms': own('p99Ms'),
+      'p99 ratio': ratio('p99Ms'),
+      'MB, SQL': own('sqlMb'),
+      'MB, worker': own('workerMb'),
+      'MB, broker': own('brokerMb'),
+    },
+  },
   'safe-connect': {
     args: ['connect', ...SAFE, '--only', 'files', '--lines', '1000000'],
     columns: safeCost('linesPerSecond', 'cpuMicros'),
