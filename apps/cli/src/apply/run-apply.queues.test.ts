@@ -75,6 +75,14 @@ queues:
   ])
 })
 
+test('a dead letter topic keeps its letters if the file lists it for another reason', async () => {
+  const file = `
+topics: { listed-dead: { partitions: 2 } }
+queues: { listers: { topic: listed, deadLetterTopic: listed-dead } }`
+  expect(await run('apply', file, '--yes')).toMatchObject({ code: 0 })
+  expect((await ottla('configs', 'describe', '--topic', 'listed-dead')).out).toMatch(/retention\.ms\W+-1/)
+})
+
 test('warns of jobs that an early worker has skipped, and of dead letters that stay behind', async () => {
   await using client = await connect({ bootstrapServers: kafka.bootstrapServers, defaults: 'safe-v2' })
   await client.admin.createTopic({ name: 'early', partitions: 1 })

@@ -57,18 +57,17 @@ function declareDeadLetterTopic(declaration: Declaration, { at, topic, deadLette
   const { topics } = declaration
   const { replicationFactor, config } = topics.get(topic)!
   const jobBytesMax = Number(config['max.message.bytes'] ?? Number.NaN)
-  const declared =
-    topics.get(name) ??
-    parseTopic(declaration, at, name, {
-      ...(replicationFactor !== undefined && { replicationFactor }),
-      config: {
-        // A dead letter waits for a person, and nothing else would report its deletion.
-        'retention.ms': -1,
-        ...(jobBytesMax > 0 && { 'max.message.bytes': Math.min(jobBytesMax + HEADER_BYTES, 2 ** 31 - 1) }),
-      },
-    })
+  const usual = parseTopic(declaration, at, name, {
+    ...(replicationFactor !== undefined && { replicationFactor }),
+    config: {
+      // A dead letter waits for a person, and nothing else would report its deletion.
+      'retention.ms': -1,
+      ...(jobBytesMax > 0 && { 'max.message.bytes': Math.min(jobBytesMax + HEADER_BYTES, 2 ** 31 - 1) }),
+    },
+  })
+  const declared = topics.get(name) ?? usual
   const accepts = declared.config[ACCEPTS_DEAD_LETTERS]
   if (accepts !== undefined && accepts?.toLowerCase() !== 'true')
     throw new InputError(`${declared.at()}: ${name} has the dead letters of a queue, so remove ${ACCEPTS_DEAD_LETTERS}`)
-  topics.set(name, { ...declared, config: { ...declared.config, [ACCEPTS_DEAD_LETTERS]: 'true' } })
+  topics.set(name, { ...declared, config: { ...usual.config, ...declared.config, [ACCEPTS_DEAD_LETTERS]: 'true' } })
 }
