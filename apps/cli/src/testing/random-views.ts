@@ -7,7 +7,7 @@ export const TABLES = ['a', 'b', 'c']
 const COLUMNS = `id int PRIMARY KEY, k int, i int, l bigint, n numeric(9, 3), f numeric, d float8, r real, s text, v varchar(12), y boolean,
   t timestamp, z timestamptz, day date, u uuid, e mood, j jsonb, pad char(4), clock time, tags varchar(9)[], marks int[]`
 export const SCHEMA = `CREATE TYPE mood AS ENUM ('sad', 'ok'); ${[...TABLES, 'empty'].map((name) => `CREATE TABLE ${name} (${COLUMNS})`).join('; ')};
-  CREATE VIEW sums (e, total) AS SELECT e, sum(i) FROM b WHERE y IN (true, false) GROUP BY e;
+  CREATE VIEW sums (e, total) AS SELECT e, sum(i) FROM b WHERE y IN (true, false) OR t + interval '1 month -2 days 90 minutes' > '2024-03-28' GROUP BY e;
   CREATE VIEW large_sums AS SELECT * FROM sums WHERE total > (SELECT min(i) FROM c)`
 
 const TEXTS = ["''", "'a'", "'Ab'", "' a b '", "'É𝄞ß'", "'ﬁ'", "'a%_'", "'İi'", "'12'", "'o''k'"]

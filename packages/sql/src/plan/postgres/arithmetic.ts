@@ -116,11 +116,21 @@ export function findInterval(node: Expression): string | undefined {
   return value?.kind === 'string' && type?.kind === 'string' && type.value === 'interval' ? value.value : undefined
 }
 
+/** Gives the units of one half of an interval in ISO 8601 their names. The definitions of views arrive in that form. */
+function spellOut(parts: string, meaningOfM: string): string {
+  const names = [meaningOfM, 'year', 'week', 'day', 'hour', 'second']
+  return parts.replace(/[a-z]/g, (letter) => ` ${names.find((name) => name.startsWith(letter))} `)
+}
+
 /** Returns an interval's months, days and seconds. */
 function parseInterval(text: string, sign: 1 | -1): number[] {
   const totals = [0, 0, 0]
   const rest = text
     .toLowerCase()
+    .replace(
+      /^p((?:-?\d+[ymwd])*)(?:t((?:-?\d+[hms])+))?$/,
+      (_, date: string, time = '') => spellOut(date, 'month') + spellOut(time, 'minute'),
+    )
     .replace(/(?<![\w.:-])(\d{1,4}):([0-5]\d):([0-5]\d)/, '$1 hour $2 min $3 second')
     .replace(/(?<![\w.:])(-?\d{1,9}) *([a-z]+?)s?\b/g, (whole, count: string, unit: string) => {
       for (const [index, size] of UNITS.get(unit)?.entries() ?? []) totals[index]! += sign * size * Number(count)
