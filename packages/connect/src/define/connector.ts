@@ -300,7 +300,8 @@ export interface SourceTask {
    */
   commit?(): void | Promise<void>
   /**
-   * Called once when the task stops, after the last `poll` has returned. Release connections, files and timers here.
+   * Called once when the task stops, after the last `poll` has returned, unless that poll hangs. Release connections, files and
+   * timers here.
    */
   stop?(): void | Promise<void>
 }

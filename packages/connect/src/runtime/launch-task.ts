@@ -15,21 +15,27 @@ export function launchTask(launch: TaskLaunch, environment: TaskEnvironment): Ta
   }
 }
 
-async function run(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void> {
-  try {
-    const plugin = plugins.connectorOf(scope.spec.connector)
-    const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
-    scope.onClose(() => pipeline.close())
-    pipeline.watchLosses(scope.gaps.noteLoss)
-    await scope.badRecords.load()
-    for (const { slot } of pipeline.mappers) await slot.open(scope)
-    if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)
-    else await new SinkRunner(scope, pipeline, plugin).run()
-  } catch (error) {
-    scope.fail(error)
+async function run(scope: TaskScope, environment: TaskEnvironment): Promise<void> {
+  // The worker limits the time for a stop that it has requested. A task that has failed stops by itself.
+  const working = work(scope, environment).catch((error: unknown) => scope.fail(error))
+  await Promise.race([working, scope.changes.until(() => scope.failure !== undefined)])
+  if (scope.failure === undefined) await scope.close()
+  else {
+    await scope.awaitStop(working)
+    await scope.awaitStop(scope.close())
   }
-  await scope.close()
   if (scope.failure === undefined) return
   scope.host.failing(scope.diagnose(scope.failure.error))
   throw scope.failure.error
+}
+
+async function work(scope: TaskScope, { plugins }: TaskEnvironment): Promise<void> {
+  const plugin = plugins.connectorOf(scope.spec.connector)
+  const pipeline = new Pipeline(plugins, scope.spec, scope.logger)
+  scope.onClose(() => pipeline.close())
+  pipeline.watchLosses(scope.gaps.noteLoss)
+  await scope.badRecords.load()
+  for (const { slot } of pipeline.mappers) await slot.open(scope)
+  if (plugin.kind === 'source') await runSource(scope, plugin, pipeline)
+  else await new SinkRunner(scope, pipeline, plugin).run()
 }

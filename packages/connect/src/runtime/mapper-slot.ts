@@ -64,7 +64,7 @@ export class MapperSlot {
     // Closing their connections would make the running calls fail too.
     await this.#callEnds.until(() => this.#runningCount === 0)
     scope.signal.throwIfAborted()
-    await scope.attempt('stop', () => scope.call('stop', () => this.#close()))
+    await scope.awaitStop(scope.attempt('stop', () => this.#close()))
     scope.signal.throwIfAborted()
     try {
       await this.#open()

@@ -124,8 +124,11 @@ export class TaskScope {
    * Fails the task. Only the first error is kept, because errors during shutdown are usually caused by the shutdown.
    */
   fail(error: unknown): void {
-    if (!this.signal.aborted) this.failure = { error }
-    else if (error instanceof AssertionError) this.failure ??= { error }
+    if (!this.signal.aborted) {
+      this.failure = { error }
+      // The status must not look healthy while the task stops.
+      this.waits.set('call', messageOf(error) || 'it has failed')
+    } else if (error instanceof AssertionError) this.failure ??= { error }
     else if (error !== this.failure?.error) this.logger.debug({ error }, 'an error occurred while the task stopped')
     this.stop()
   }
@@ -212,6 +215,13 @@ export class TaskScope {
     } catch (error) {
       this.reportFailedStep(step, error)
     }
+  }
+
+  /** Waits for the stop of failed code, but not for long, because a graceful close hangs on a dead connection. */
+  async awaitStop(stop: Promise<unknown>): Promise<void> {
+    const timeoutMs = this.config['task.shutdown.graceful.timeout.ms']
+    if (!(await endsWithin(this.clock, timeoutMs, stop)))
+      this.logger.warn({ timeoutMs }, 'a failed task did not stop in time, and was abandoned')
   }
 
   /** Repeats a request after retriable errors, until the task stops. */

@@ -1,4 +1,3 @@
-import { endsWithin } from '@ottla/platform'
 import type { SinkContext, SinkPlugin, SinkTask } from '../../define/connector.ts'
 import type { TaskScope } from '../task-scope.ts'
 import { nameOf, type SinkPartitions } from './sink-partitions.ts'
@@ -49,8 +48,7 @@ export class TaskSlot {
       if (all.length > 0) await scope.attempt('close', () => task.close?.(all.map(nameOf)))
       await scope.attempt('stop', () => task.stop?.())
     }
-    if (!(await endsWithin(scope.clock, scope.config['task.shutdown.graceful.timeout.ms'], stop())))
-      scope.logger.warn({}, 'a failed task did not stop in time, and was abandoned')
+    await scope.awaitStop(stop())
     for (const state of all) state.isPaused = false
   }
 }

@@ -73,3 +73,22 @@ test('an error of ping restarts the task', () =>
     expect(await watch(60)).toEqual(['waiting'])
     expect(server.startCount).toBeGreaterThan(2)
   }))
+
+test.for(['stop', 'poll'])('replaces a source whose %s hangs together with its ping, and keeps waiting', (call) =>
+  simulateConnect(async (simulated) => {
+    let stopCount = 0
+    const create: Create = (request) => ({
+      ping: request,
+      poll: async () => (call === 'poll' ? new Promise(() => {}) : []),
+      stop: () => {
+        stopCount += 1
+        return call === 'stop' ? request() : undefined
+      },
+    })
+    const { server, watch } = await run(simulated, create, { 'task.call.timeout.ms': '30000' })
+    server.hangs = true
+    await watch(28)
+    expect(await watch(100)).toEqual(['waiting'])
+    expect([server.startCount, stopCount]).toEqual([4, 3])
+  }),
+)

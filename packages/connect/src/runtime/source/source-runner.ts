@@ -72,6 +72,10 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
   }
   scope.signal.throwIfAborted()
   const task = await scope.call('start', () => plugin.startTask(spec.task, context))
+  let stopping: Promise<void> | undefined
+  const stop = () => (stopping ??= scope.attempt('stop', () => scope.call('stop', () => task.stop?.())))
+  // After a failed ping, the poll may never return, and each restart would leak a connection.
+  scope.onClose(() => void (scope.failure && stop()))
   try {
     host.started()
     delivery.begin(task)
@@ -85,7 +89,7 @@ export async function runSource(scope: TaskScope, plugin: SourcePlugin, pipeline
     scope.fail(error)
   }
   if (!scope.isClosed) await scope.attempt('last commit', () => delivery.end())
-  await scope.attempt('stop', () => scope.call('stop', () => task.stop?.()))
+  await stop()
 }
 
 function watchProducer({ brokers, counters }: TaskScope): void {
