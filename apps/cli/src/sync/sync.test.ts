@@ -376,7 +376,10 @@ describe.skipIf(!findPostgres() || !findMariadb())('ottla sync', { tags: 'slow',
         )
     })()
     try {
-      expect(await succeed('verify', 'stock')).toContain('rows, equal')
+      // The first row changes all the time, so it may be left out.
+      expect(await succeed('verify', 'stock')).toMatch(
+        /rows, (equal|compared only in part\n {2}\d+ rows changed too often)/,
+      )
     } finally {
       isWriting = false
       await writing

@@ -86,17 +86,22 @@ export async function verifySync(name: string, given: readonly string[], options
   const hasCompared = outcomes.some(({ rowCount }) => rowCount !== undefined)
   if (hasCompared && 'dialect' in to && [from, to].every(({ dialect }) => dialect.name === 'PostgreSQL'))
     reportMissingExtensions(name, await withConnection(from, (source) => findMissingExtensions(source, tables, to)))
-  const badCount = outcomes.filter(isBad).length
-  if (badCount > 0) process.exitCode = exitCode.failed
+  if (outcomes.some(isBad)) process.exitCode = exitCode.failed
   if (options.output !== 'table') return printData(outcomes, options.output)
-  const partCount = outcomes.filter(({ skippedColumns }) => skippedColumns?.length).length
-  process.stdout.write(
-    badCount === 0
-      ? partCount === 0
-        ? `all ${outcomes.length} tables are equal\n`
-        : `no difference was found, but ${partCount} of ${outcomes.length} tables have columns that were not compared\n`
-      : `${badCount} of ${outcomes.length} tables differ; ottla sync repair ${name} TABLE copies one again\n`,
-  )
+  process.stdout.write(`${summarize(name, outcomes)}\n`)
+}
+
+export function summarize(name: string, outcomes: readonly Outcome[]): string {
+  const [badCount, partCount] = [outcomes.filter(isBad).length, outcomes.filter(hasUncompared).length]
+  if (badCount > 0)
+    return `${badCount} of ${outcomes.length} tables differ; ottla sync repair ${name} TABLE copies one again`
+  return partCount === 0
+    ? `all ${outcomes.length} tables are equal`
+    : `no difference was found, but ${partCount} of ${outcomes.length} tables have columns or rows that were not compared`
+}
+
+function hasUncompared({ skippedColumns = [], changingCount = 0 }: Outcome): boolean {
+  return skippedColumns.length > 0 || changingCount > 0
 }
 
 function isBad({ differences, missingColumns }: Outcome): boolean {
@@ -164,18 +169,11 @@ async function withCopy<T>(
   }
 }
 
-function printOutcome({
-  table,
-  problem,
-  rowCount,
-  differences = [],
-  isPartial,
-  changingCount,
-  skippedColumns = [],
-  missingColumns = [],
-}: Outcome): void {
+function printOutcome(outcome: Outcome): void {
+  const { table, problem, rowCount, isPartial, changingCount } = outcome
+  const { differences = [], skippedColumns = [], missingColumns = [] } = outcome
   const agreement =
-    missingColumns.length > 0 ? 'the columns differ' : skippedColumns.length === 0 ? 'equal' : 'compared only in part'
+    missingColumns.length > 0 ? 'the columns differ' : hasUncompared(outcome) ? 'compared only in part' : 'equal'
   const count = differences.length === 0 ? agreement : `${isPartial ? 'at least ' : ''}${differences.length} differ`
   const lines = [
     rowCount === undefined ? `${table}: not compared` : `${table}: ${rowCount} rows, ${count}`,
