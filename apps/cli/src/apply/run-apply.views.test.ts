@@ -150,6 +150,12 @@ describe.skipIf(!findPostgres() || !findMariadb())(
         ]),
       )
       expect((await site.lookUp('SELECT * FROM tagged;')).err).toContain('It has no key')
+
+      const large = { query: "SELECT string_agg(rpad(body, 2000000), ',' ORDER BY id) FROM pages" }
+      const { err } = await site.tryApply({ ...file, views: { ...file.views, large } })
+      expect(err).toContain('collect them in a view of the target database')
+      expect(err).not.toContain('ksql.fail.on')
+      await site.apply({ ...file, prefixes: ['large'] }, '--prune', '--allow-data-loss')
     })
 
     test('a view that orders an enum stops when its labels change, and a type that the target lacks can be added', async () => {

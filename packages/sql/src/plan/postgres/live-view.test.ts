@@ -160,6 +160,12 @@ describe('the plan of a live view', () => {
     ])
   })
 
+  it('stops at a row or a result that fails, also on a server that lets other queries skip them', () =>
+    expect(plan('SELECT id FROM users').query.settings).toMatchObject({
+      'ksql.fail.on.processing.error': 'true',
+      'ksql.fail.on.production.error': 'true',
+    }))
+
   it('has the same fingerprint until the rows or their target would change', () => {
     const fingerprintOf = (...given: Parameters<typeof plan>) => plan(...given).view.fingerprint
     const query = 'SELECT name FROM users WHERE id > 1'

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto'
 import { shorten } from '@ottla/platform'
 import { Catalog } from '../../catalog/catalog.ts'
-import { type PersistentQuery, STATE_TTL_SETTING, VIEW_VERSION } from '../../catalog/command.ts'
+import { FAIL_ON_ROW_SETTING, type PersistentQuery, STATE_TTL_SETTING, VIEW_VERSION } from '../../catalog/command.ts'
 import type { DatabaseTable, LiveView, ViewRequest } from '../../catalog/live-view.ts'
 import type { Step } from '../../catalog/query-plan.ts'
 import type { Source } from '../../catalog/source.ts'
@@ -31,8 +31,12 @@ export interface PlannedView {
 
 const INTERVAL = { kind: 'opaque', name: 'interval' } as const
 const JSON_FORMAT = { name: 'JSON', isWrapped: true } as const
-/** A sum of integers is a bigint, also after their column has been widened. */
-const SETTINGS = { 'ksql.fail.on.sum.overflow': 'true' }
+/** A view stops instead of skipping a row or making it null, whatever the server lets other queries do. */
+const SETTINGS = {
+  'ksql.fail.on.sum.overflow': 'true',
+  'ksql.fail.on.production.error': 'true',
+  [FAIL_ON_ROW_SETTING]: 'true',
+}
 
 /** Both dialects find a name in upper case, however a statement spells it. */
 export function toSqlName(name: string): string {

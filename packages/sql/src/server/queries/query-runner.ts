@@ -433,6 +433,12 @@ function withRemedy(error: unknown, query: PersistentQuery): unknown {
     (cause instanceof ClientError && cause.kind === 'record-too-large') ||
     (cause instanceof KafkaError && ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'].includes(cause.errorName))
   if (!isTooLarge) return error
+  // A view that skipped a result or a state would differ from its query.
+  if (query.plan.target.view !== undefined)
+    return advise(
+      error,
+      `A row, or the values that a group collects, must fit in one record. Select the rows of such a group, and collect them in a view of the target database. ${APPLY_AGAIN}`,
+    )
   const alternative = error.message.includes('-changelog')
     ? '. State cannot be skipped, but with ksql.fail.on.production.error=false, an aggregate above max.request.size becomes null.'
     : ', or set ksql.fail.on.production.error=false to skip results that are too large.'
