@@ -249,6 +249,15 @@ describe.skipIf(!findPostgres() || !findMariadb())(
         const { code, err } = await site.tryApply({ syncs: { draft: { from: source } }, views: { taken: view } })
         expect([code, err]).toEqual([1, expect.stringContaining(message)])
       }
+      await site.postgres.sql(
+        'draft',
+        `ALTER TABLE secrets ENABLE ROW LEVEL SECURITY; CREATE VIEW own AS TABLE secrets; CREATE VIEW hidden AS TABLE secrets;
+        CREATE VIEW invoked WITH (security_invoker = on) AS TABLE secrets; ALTER VIEW hidden OWNER TO reader; ALTER VIEW invoked OWNER TO reader`,
+      )
+      const planOf = (name: string) =>
+        site.plan({ syncs: { draft: { from } }, views: { ids: { query: `SELECT id FROM ${name}` } } })
+      expect((await planOf('hidden')).err).toContain('policies hide rows from its owner')
+      expect([(await planOf('own')).code, (await planOf('invoked')).code]).toEqual([0, 0])
       expect((await site.sync('list')).out).not.toContain('draft')
     })
   },

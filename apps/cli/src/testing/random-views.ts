@@ -210,6 +210,7 @@ const FORMS: Readonly<Record<Kind, readonly string[]>> = {
     "date_trunc('UNIT', TS)",
     "(TS + interval '1 month 2 days')",
     "(DATE - interval '90 minutes')",
+    "(TS + interval '3 months - 1 day +2 hours')",
     "(TZ AT TIME ZONE 'America/New_York')",
     '(TZ)::timestamp',
     '(DATE)::timestamp',

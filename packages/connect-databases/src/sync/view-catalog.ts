@@ -8,7 +8,10 @@ const FACTS = `SELECT json_build_object('version', current_setting('server_versi
     'encoding', current_setting('server_encoding'), 'database', to_json(d))::text
   FROM pg_database d WHERE datname = current_database()`
 
-/** A domain has its base type and a varchar is text, as in the events of a sync. */
+/**
+ * A domain has its base type and a varchar is text, as in the events of a sync. A view reads its tables under the policies
+ * for its owner, unless it has `security_invoker`. Those for the user are checked at each table.
+ */
 const TABLES = `WITH RECURSIVE typed (owner, number, name, type, modifier, collated) AS (
     SELECT attrelid, attnum, attname, atttypid, atttypmod, attcollation FROM pg_attribute
     JOIN pg_class c ON c.oid = attrelid JOIN pg_namespace n ON n.oid = relnamespace
@@ -23,14 +26,17 @@ const TABLES = `WITH RECURSIVE typed (owner, number, name, type, modifier, colla
   SELECT json_strip_nulls(json_build_object('schema', nspname, 'name', relname, 'columns', coalesce(list, '[]'),
     'key', array(SELECT attname FROM pg_attribute WHERE attrelid = c.oid AND attnum = ANY (k.numbers)),
     'definition', CASE WHEN relkind = 'v' AND NOT secured THEN pg_get_viewdef(c.oid) END,
-    'problem', CASE WHEN relkind = 'v' AND secured THEN 'it is a view of a table with policies; write its query as a subquery'
+    'problem', CASE WHEN relkind = 'v' AND secured THEN 'policies hide rows from its owner, but not from the log; if the live view may have all rows, write its query as a subquery'
       WHEN relkind = 'm' THEN 'it is a materialized view; write its query as a subquery' WHEN relkind = 'f' THEN 'it is a foreign table'
       WHEN relpersistence <> 'p' THEN 'it is unlogged' WHEN relispartition THEN 'it is a partition; read its table'
       WHEN relkind = 'r' AND EXISTS (SELECT FROM pg_inherits WHERE inhparent = c.oid) THEN 'other tables inherit from it'
       WHEN row_security_active(c.oid) THEN 'its policies hide rows from the user, but not from the log; if the view may have all rows, run ALTER ROLE ' || quote_ident(current_user) || ' BYPASSRLS' END))::text
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace LEFT JOIN described ON owner = c.oid
   CROSS JOIN LATERAL (SELECT EXISTS (SELECT FROM pg_rewrite r JOIN pg_depend d ON d.classid = r.tableoid AND d.objid = r.oid
-    JOIN pg_class u ON u.oid = d.refobjid WHERE r.ev_class = c.oid AND u.relrowsecurity) AS secured) s
+    JOIN pg_class u ON u.oid = d.refobjid JOIN pg_roles o ON o.oid = c.relowner
+    WHERE r.ev_class = c.oid AND u.relrowsecurity AND NOT (o.rolsuper OR o.rolbypassrls)
+      AND (u.relforcerowsecurity OR NOT pg_has_role(o.oid, u.relowner, 'USAGE'))
+      AND NOT EXISTS (SELECT FROM pg_options_to_table(c.reloptions) WHERE option_name = 'security_invoker' AND option_value ~* '^(t|y|on|1)')) AS secured) s
   LEFT JOIN LATERAL ${tableKeyOf('c.oid')} k ON true
   WHERE relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname !~ '^pg_' AND nspname <> 'information_schema'`
 

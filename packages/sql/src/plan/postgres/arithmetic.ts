@@ -131,6 +131,7 @@ function parseInterval(text: string, sign: 1 | -1): number[] {
       /^p((?:-?\d+[ymwd])*)(?:t((?:-?\d+[hms])+))?$/,
       (_, date: string, time = '') => spellOut(date, 'month') + spellOut(time, 'minute'),
     )
+    .replace(/(?<=^| )([+-]) *(?=\d)/g, (_, sign: string) => (sign === '-' ? sign : ''))
     .replace(/(?<![\w.:-])(\d{1,4}):([0-5]\d):([0-5]\d)/, '$1 hour $2 min $3 second')
     .replace(/(?<![\w.:])(-?\d{1,9}) *([a-z]+?)s?\b/g, (whole, count: string, unit: string) => {
       for (const [index, size] of UNITS.get(unit)?.entries() ?? []) totals[index]! += sign * size * Number(count)
