@@ -3,7 +3,7 @@ import { resolve } from 'node:path'
 import { folderPath } from '@ottla/app-kit/folder-path'
 import { addDefaults } from '@ottla/app-kit/given-settings'
 import type { ServerArguments } from '@ottla/app-kit/server-arguments'
-import { readSettingsFile } from '@ottla/app-kit/settings-file'
+import { readSettingsFileQuietly } from '@ottla/app-kit/settings-file'
 import { type ConfigWarning, type ParsedBrokerConfig, parseBrokerConfig } from '@ottla/broker'
 import { nodeConfigProviders } from '@ottla/platform/node'
 import { completeListeners, singleNodeDefaults } from './single-node.ts'
@@ -23,7 +23,7 @@ export interface LoadedConfig {
 
 /** Loads the settings from a Kafka properties file. Without a file, uses the defaults for a single node. */
 export function loadBrokerConfig({ file, overrides }: Pick<ServerArguments, 'file' | 'overrides'>): LoadedConfig {
-  const { entries = [], repeated = [], ambiguous = [] } = file === undefined ? {} : readSettingsFile(file)
+  const { entries = [], repeated = [], ambiguous = [] } = file === undefined ? {} : readSettingsFileQuietly(file)
   const given = new Map([...entries, ...overrides])
   const settings = new Map(given)
   const wasZooKeeperMode = isZooKeeperMode(given)

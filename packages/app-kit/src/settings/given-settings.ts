@@ -2,7 +2,7 @@ import { splitList } from '@ottla/platform'
 import type { ServerArguments } from '../server-arguments.ts'
 import { UsageError } from '../user-errors.ts'
 import type { Environment } from './environment.ts'
-import { readSettingsFile, type SettingsFile } from './settings-file.ts'
+import { readSettingsFileQuietly, type SettingsFile } from './settings-file.ts'
 
 export const METRICS_SETTING = 'metrics.listen'
 
@@ -17,7 +17,7 @@ export function mergeSettings(
   variables: ReadonlyMap<string, string>,
   env: Environment,
 ): GivenSettings {
-  const inFile = file === undefined ? { entries: [], repeated: [], ambiguous: [] } : readSettingsFile(file)
+  const inFile = file === undefined ? { entries: [], repeated: [], ambiguous: [] } : readSettingsFileQuietly(file)
   const entries = new Map([
     ...inFile.entries,
     ...(env.OTTLA_METRICS_LISTEN === undefined ? [] : [[METRICS_SETTING, env.OTTLA_METRICS_LISTEN] as const]),

@@ -1,8 +1,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { readSettingsFile } from './settings-file.ts'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { readSettingsFile, readSettingsFileQuietly } from './settings-file.ts'
 import { TextFileError } from './text-file.ts'
 
 let folder: string
@@ -14,7 +14,7 @@ afterAll(() => rmSync(folder, { recursive: true }))
 function read(bytes: Uint8Array | string) {
   const path = join(folder, 'server.properties')
   writeFileSync(path, bytes)
-  return readSettingsFile(path)
+  return readSettingsFileQuietly(path)
 }
 
 const text = '# Größe der Welt\nnode.id=1\n\nlog.dirs=/data/größe\n'
@@ -43,6 +43,15 @@ describe('readSettingsFile', () => {
     expect(read(Buffer.from(text, 'latin1')).ambiguous).toEqual(['log.dirs'])
     expect(read(Buffer.from('# ö\nnode.id=1\n', 'latin1')).ambiguous).toEqual([])
     expect(read(text).ambiguous).toEqual([])
+  })
+
+  it('warns once of the settings that it has read as Latin-1', () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {})
+    onTestFinished(() => warn.mockRestore())
+    const path = join(folder, 'client.properties')
+    writeFileSync(path, Buffer.from(text, 'latin1'))
+    for (const _ of ['brokers', 'registry']) readSettingsFile(path)
+    expect(warn.mock.calls).toEqual([[expect.stringContaining('affects log.dirs'), { code: 'OTTLA_READ_AS_LATIN1' }]])
   })
 
   it('rejects content that it cannot decode, and names the setting', () => {

@@ -9,8 +9,22 @@ export interface SettingsFile {
   readonly ambiguous: readonly string[]
 }
 
+/** A command may read one file for several of its parts. */
+const warned = new Set<string>()
+
 /** Reads a Java properties file. Throws `TextFileError` if it cannot be read or decoded. */
 export function readSettingsFile(path: string): SettingsFile {
+  const file = readSettingsFileQuietly(path)
+  if (file.ambiguous.length > 0 && !warned.has(path)) {
+    warned.add(path)
+    const text = `${path} is not UTF-8. It is read as Latin-1, which affects ${file.ambiguous.join(', ')}`
+    process.emitWarning(text, { code: 'OTTLA_READ_AS_LATIN1' })
+  }
+  return file
+}
+
+/** Like `readSettingsFile`, for a caller that uses `reportSettingsFile`. */
+export function readSettingsFileQuietly(path: string): SettingsFile {
   const { text, isLatin1 } = readTextFileQuietly(path)
   const { entries, repeated, malformed } = parseProperties(text)
   if (malformed.length > 0) {
