@@ -2,7 +2,7 @@ import { type ConnectSchema, type ConnectValue, DataError, type SourceContext, s
 import { setOwn, structOf } from '@ottla/connect/formats'
 import { TimeZone } from '@ottla/java-compat/time-zone'
 import { DateReader } from '../text/date-reader.ts'
-import type { Spelling } from '../text/value-reader.ts'
+import { quoted, type Spelling } from '../text/value-reader.ts'
 import type { RowData } from './file-format.ts'
 import { parseSchemaSetting } from './schema-setting.ts'
 import type { SchemaSettings } from './settings.ts'
@@ -20,14 +20,21 @@ export class RowSchemas {
   readonly #key: ConnectSchema | undefined
   readonly #settings: SchemaSettings
 
-  constructor(settings: SchemaSettings, { platform }: SourceContext) {
+  constructor(settings: SchemaSettings, context: SourceContext) {
     const parse = (text: string) => (text === '' ? undefined : parseSchemaSetting(text))
     const zone = TimeZone.of(settings['parser.timestamp.timezone'] || 'UTC')
     this.value = parse(settings['value.schema'])
     this.#key = parse(settings['key.schema'])
     this.#settings = settings
+    const reportCut = (text: string) =>
+      context.reportGap?.({
+        code: 'PRECISION_LOST',
+        subject: context.connectorName,
+        detail: `a time such as ${quoted(text)} is cut to milliseconds`,
+        remedy: 'Declare its field as a STRING in value.schema',
+      })
     this.spelling = {
-      dates: new DateReader(settings['parser.timestamp.date.formats'], zone, platform.clock.now()),
+      dates: new DateReader(settings['parser.timestamp.date.formats'], zone, context.platform.clock.now(), reportCut),
       decimalSeparator: settings['parser.decimal.separator'],
     }
   }

@@ -9,6 +9,7 @@ import { parseOffsetMs, type TimeZone } from '@ottla/java-compat/time-zone'
 interface Reading {
   readonly wallMs: number
   readonly offsetMs: number | undefined
+  readonly isCut: boolean
 }
 
 const ZONE = String.raw`(?<zone>(?:GMT|UTC)?[+-]\d{1,2}(?::?\d\d)?|[a-z]{1,4})`
@@ -33,8 +34,11 @@ export class DateReader {
   readonly #forms: readonly RegExp[]
   readonly #zone: TimeZone
   readonly #thisYear: number
+  readonly #onCut: ((text: string) => void) | undefined
 
-  constructor(patterns: readonly string[], zone: TimeZone, nowMs: number) {
+  /** `onCut` gets a time whose digits after the milliseconds are lost. */
+  constructor(patterns: readonly string[], zone: TimeZone, nowMs: number, onCut?: (text: string) => void) {
+    this.#onCut = onCut
     this.#forms = [...patterns.map(formOf), ...unambiguous]
     this.#zone = zone
     this.#thisYear = new Date(nowMs).getUTCFullYear()
@@ -43,6 +47,7 @@ export class DateReader {
   timestamp(text: string): number | undefined {
     const reading = this.#read(text, this.#forms)
     if (reading === undefined) return undefined
+    if (reading.isCut) this.#onCut?.(text)
     return reading.offsetMs === undefined
       ? this.#zone.toInstant(reading.wallMs, 'later')
       : reading.wallMs - reading.offsetMs
@@ -57,6 +62,7 @@ export class DateReader {
   /** Parses a time of day without time zone conversion. */
   time(text: string): number | undefined {
     const reading = this.#read(text, [...this.#forms, timeAlone])
+    if (reading?.isCut) this.#onCut?.(text)
     return reading && ((reading.wallMs % DAY_MS) + DAY_MS) % DAY_MS
   }
 
@@ -66,7 +72,8 @@ export class DateReader {
       if (fields === undefined) continue
       const wallMs = this.#dayOf(fields) + timeOf(fields)
       const offsetMs = fields.zone === undefined ? undefined : (offsetOfZone(fields.zone) ?? Number.NaN)
-      if (!Number.isNaN(wallMs + (offsetMs ?? 0))) return { wallMs, offsetMs }
+      if (!Number.isNaN(wallMs + (offsetMs ?? 0)))
+        return { wallMs, offsetMs, isCut: /^\d{3}0*[1-9]/.test(fields.fraction ?? '') }
     }
     return undefined
   }
