@@ -31,7 +31,8 @@ A test compares random queries with PostgreSQL, through random changes and migra
 | Part | Forms |
 |---|---|
 | The text | A query, or one \`CREATE [OR REPLACE] [MATERIALIZED] VIEW\`, whose name and options are not used |
-| \`FROM\` | Tables, views of the source, subqueries, \`WITH\`, \`VALUES\`, or none. Inner, outer, cross and \`LATERAL\` joins, and \`USING\`. |
+| \`FROM\` | Tables, views of the source that are not materialized, subqueries, \`WITH\`, \`VALUES\`, or none. Inner, outer, cross and \`LATERAL\` joins, and \`USING\`. |
+| Unused columns of a subquery or a view | Are left out, unless it has \`DISTINCT\`, \`UNION\` or positions in \`GROUP BY\` or \`ORDER BY\` |
 | Other clauses | \`WHERE\`, \`GROUP BY\` with positions, aliases or a primary key, \`HAVING\`, \`DISTINCT\`, \`DISTINCT ON\`, \`UNION\`, \`INTERSECT\`, \`EXCEPT\`, \`LIMIT\`, \`OFFSET\`. \`ORDER BY\` only chooses rows, because a table has no order. |
 | Subqueries in expressions | One value, \`EXISTS\`, \`IN\`, \`NOT IN\`, \`ANY\`, \`ALL\` and \`ARRAY\` |
 | Types | Integers, \`numeric\`, \`real\`, \`double precision\`, \`boolean\`, \`text\`, \`varchar\`, \`character\`, \`uuid\`, enums, \`date\`, \`time\`, \`timestamp\`, \`timestamptz\`, their domains, and arrays of one dimension |
@@ -52,6 +53,8 @@ A test compares random queries with PostgreSQL, through random changes and migra
 ${Object.values(DIFFERENCES)
   .map(([subject, advice]) => `| ${subject} | ${advice} |`)
   .join('\n')}
+
+A table or a view is also rejected if row-level security hides rows from the sync's user or from the view's owner, because the log has all rows.
 
 ## Warnings
 

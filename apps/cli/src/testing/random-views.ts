@@ -308,6 +308,9 @@ const SHAPES = [
     FROM b WINDOW w AS (PARTITION BY y ORDER BY TS DESC, id)`,
   `SELECT * FROM (SELECT k, e, round(100.0 * count(*) / sum(count(*)) OVER (PARTITION BY e), 2) AS share, rank() OVER (ORDER BY sum(NUM)) AS place FROM b GROUP BY k, e) x
     JOIN (SELECT id, k AS k2, row_number() OVER (PARTITION BY k ORDER BY z, id) AS number FROM c) y ON y.k2 = x.k AND number <= 2`,
+  // Columns that the reader of a subquery leaves out
+  `WITH q AS (SELECT *, now() AS at FROM b) SELECT q.k, (SELECT count(*) FROM (SELECT * FROM c ORDER BY id LIMIT 9) x) AS n, g.one, l.s
+    FROM q JOIN (SELECT e, max(n) FROM c GROUP BY e, y) h USING (e), (SELECT 1 AS one, count(*) FROM a) g, LATERAL (SELECT * FROM a WHERE a.id = q.k) l`,
   // LIMIT and set operators
   `(SELECT k, count(*) AS n FROM b GROUP BY k ORDER BY n DESC, k LIMIT 3 OFFSET 1) UNION ALL (SELECT DISTINCT i, 0 FROM a ORDER BY 1 OFFSET 2)
     UNION ALL (SELECT k, i FROM a EXCEPT SELECT k, 1 FROM b INTERSECT SELECT k, 1 FROM c) UNION ALL (SELECT id, 5 FROM a UNION SELECT k, 5 FROM b ORDER BY 1 FETCH FIRST 2 ROWS ONLY)`,

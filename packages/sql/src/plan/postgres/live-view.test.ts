@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { Catalog } from '../../catalog/catalog.ts'
 import type { ViewRequest } from '../../catalog/live-view.ts'
+import { listSteps } from '../../catalog/query-plan.ts'
 import { FunctionCatalog } from '../../functions/catalog.ts'
 import { planLiveView } from './live-view.ts'
 
@@ -92,6 +93,9 @@ describe('the plan of a live view', () => {
     ['SELECT 1 AS one', 'must read a table'],
     ['CREATE VIEW v AS SELECT id FROM users; CREATE INDEX ON v (id)', 'Remove the other statements'],
     ['SELECT id FROM recent', 'at "recent": In the view recent: The function now'],
+    ["SELECT id FROM users WHERE name = current_setting('app.user')", 'the same rows for all readers'],
+    ['SELECT label_of(id) FROM users', 'write its body in its place'],
+    ['SELECT id FROM (SELECT id, unnest(ARRAY[1, 2]) FROM users) u', 'The function unnest'],
     ['SELECT id FROM old', 'because it is unlogged'],
     ['SELECT id FROM user', 'Did you mean users?'],
   ])('rejects %s', (query, message) => expect(() => plan(query)).toThrow(message))
@@ -99,7 +103,8 @@ describe('the plan of a live view', () => {
   it.each([
     ['SELECT id FROM orders ORDER BY total LIMIT 3', 'If rows tie'],
     ['SELECT id FROM orders ORDER BY total, id LIMIT 3', undefined],
-    ['SELECT DISTINCT ON (name) id FROM users ORDER BY name', 'If rows tie'],
+    ['SELECT DISTINCT ON (name) id FROM users ORDER BY name', 'Add an ORDER BY'],
+    ['SELECT name FROM users LIMIT 1', 'Add an ORDER BY'],
     ['SELECT id, row_number() OVER (ORDER BY total) FROM orders', 'If rows tie'],
     ['SELECT id, rank() OVER (ORDER BY total), sum(total) OVER (ORDER BY placed) FROM orders', undefined],
     ["SELECT string_agg(name, ',') FROM users", 'Add an ORDER BY'],
@@ -158,6 +163,29 @@ describe('the plan of a live view', () => {
       ['who'],
       [expect.stringContaining('at "/ count(units) AS b,": If this divisor is zero')],
     ])
+  })
+
+  it.each([
+    ['WITH u AS (SELECT * FROM users) SELECT name FROM (SELECT * FROM u) x WHERE id > 1', 'id name'],
+    ['SELECT name FROM (SELECT name, tags, now() - score AS x FROM users) u', 'name'],
+    ['SELECT x.name FROM visits, LATERAL (SELECT users.* FROM users WHERE id = user_id LIMIT 1) x', 'id name'],
+    ['SELECT count(*) FROM (SELECT * FROM users) u', ''],
+    ['SELECT name FROM (SELECT DISTINCT name, score FROM users) u', 'name score'],
+    ['SELECT name FROM (SELECT name, score AS s FROM users ORDER BY s LIMIT 1) u', 'name score'],
+    ['SELECT one FROM (SELECT 1 AS one, max(score) FROM users) u', 'score'],
+    ['SELECT to_json(u) FROM (SELECT name, score FROM users) u', 'name score'],
+    ['SELECT b FROM (SELECT name, score FROM users) u (a, b)', 'name score'],
+  ])('reads only the columns that can change the result of %s', (query, names) => {
+    const sources = listSteps(plan(query).query.plan.step).flatMap((step) =>
+      step.kind === 'source' ? step.source : [],
+    )
+    const { columns } = sources.find(({ name }) => name === 'public.users')!.synced!
+    expect(
+      columns
+        .map(({ name }) => name)
+        .sort()
+        .join(' '),
+    ).toBe(names)
   })
 
   it('stops at a row or a result that fails, also on a server that lets other queries skip them', () =>

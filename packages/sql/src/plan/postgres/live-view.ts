@@ -17,6 +17,7 @@ import { createId, finishQuery } from '../persistent-query.ts'
 import { Planning } from '../planning.ts'
 import { referenceTo } from '../relation.ts'
 import { isKeyColumn } from '../repartition.ts'
+import { UNNAMED } from './item-names.ts'
 import { QueryTranslator, type TranslatedQuery } from './query.ts'
 import { columnName, withNames } from './scope.ts'
 import { labelOf, SourceTables, type TableUse } from './source-tables.ts'
@@ -155,7 +156,7 @@ function plan(request: ViewRequest, context: PlanContext): PlannedView {
 function checkColumns(columns: LiveView['columns']): void {
   for (const [index, { name }] of columns.entries()) {
     const hint = 'Name it with AS.'
-    if (name === '?column?' || /^_ottla_/i.test(name))
+    if (name === UNNAMED || /^_ottla_/i.test(name))
       throw new SqlError('invalid-column', `Column ${index + 1} of the view has no name that a table can use.`, {
         hint,
       })

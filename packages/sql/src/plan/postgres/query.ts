@@ -26,6 +26,7 @@ import { type RowLimits, type TranslatedSelect, translateSelect } from './select
 import { labelOf, type SourceTables } from './source-tables.ts'
 import { SubqueryJoins, toArrayAggregate } from './subqueries.ts'
 import { checkZone, FALSE, not, requireEquality, TRUE, type Translation, type Typed, unify, warn } from './typed.ts'
+import { findKeptColumns, findUsedColumns, type IsUsed, USES_ALL, withoutUnusedItems } from './used-columns.ts'
 import { findWindowCalls } from './windows.ts'
 
 export interface TranslatedQuery extends Relation, Pick<TranslatedSelect, 'grouped'> {
@@ -50,11 +51,13 @@ export class QueryTranslator {
   }
 
   /** `enclosing` has the names that PostgreSQL would also find here, but a view does not. */
-  translate(given: FlinkQuery, enclosing?: FromScope): TranslatedQuery {
+  translate(given: FlinkQuery, isUsed = USES_ALL, enclosing?: FromScope): TranslatedQuery {
     const query = given.limit === undefined && !given.offset ? given : asOneSelect(given)
     const { selects, distinctCount, operator, position } = query
     const branches = selects.map((select) =>
-      this.#select(select, selects.length === 1 ? query : ALL_ROWS, new FromScope(enclosing, false)),
+      selects.length === 1
+        ? this.#select(select, query, isUsed, new FromScope(enclosing, false))
+        : this.#select(select, ALL_ROWS, USES_ALL, new FromScope(enclosing, false)),
     )
     const first = branches[0]!
     if (branches.some(({ items }) => items.length !== first.items.length))
@@ -93,12 +96,21 @@ export class QueryTranslator {
     }
   }
 
-  #correlated(query: FlinkQuery, outer: SelectedRows): TranslatedSelect {
+  #correlated(query: FlinkQuery, outer: SelectedRows, isUsed = USES_ALL): TranslatedSelect {
     const whole = asOneSelect(query)
-    return this.#select(whole.selects[0], whole, new FromScope(outer.scope), outer)
+    return this.#select(whole.selects[0], whole, isUsed, new FromScope(outer.scope), outer)
   }
 
-  #select(select: FlinkSelect, limits: RowLimits, scope: FromScope, outer?: SelectedRows): TranslatedSelect {
+  #select(
+    written: FlinkSelect,
+    limits: RowLimits,
+    isUsed: IsUsed,
+    scope: FromScope,
+    outer?: SelectedRows,
+  ): TranslatedSelect {
+    const isKept = findKeptColumns(written, limits, isUsed)
+    const select = withoutUnusedItems(written, isKept)
+    const usedOf = (relation: FlinkRelation) => findUsedColumns(select, limits, isKept, relation)
     const filters = listFilters(select.where)
     let today: Expression | undefined
     const expressions: ExpressionTranslator = new ExpressionTranslator({
@@ -113,13 +125,22 @@ export class QueryTranslator {
       translateSubquery: (node) =>
         this.#subquery(node, node.arguments.map(expressions.translate), rows, filters.includes(node)),
     })
-    const rows: OpenRows = { scope, from: this.#addRelation(select.from, scope), joins: [], where: undefined }
+    const rows: OpenRows = {
+      scope,
+      from: this.#addRelation(select.from, usedOf(select.from), scope),
+      joins: [],
+      where: undefined,
+    }
     for (const [index, join] of select.joins.entries()) {
       if (join.kind !== 'join' || join.asOf !== undefined) throw rejectDifference('fromFunction', join.position)
       const isCross = (one: FlinkSelect['joins'][number]) => one.kind === 'join' && !one.on && one.using.length === 0
       if (/RIGHT|FULL/.test(join.type) && select.joins.slice(0, index).some(isCross))
         throw rejectDifference('outerAfterCross', join.position)
-      const [relation, links] = this.#addLateral(join, rows) ?? [this.#addRelation(join.relation, scope), []]
+      const used = usedOf(join.relation)
+      const [relation, links] = this.#addLateral(join, used, rows) ?? [
+        this.#addRelation(join.relation, used, scope),
+        [],
+      ]
       const on = join.on ? expressions.condition(join.on) : this.#using(join, scope)
       // The subqueries of ON have been joined with the left side.
       const early = rows.joins
@@ -134,6 +155,7 @@ export class QueryTranslator {
     return translateSelect(select, limits, {
       rows: { ...rows, where },
       outer,
+      isKept,
       expressions,
       translation: this.#translation,
     })
@@ -172,10 +194,14 @@ export class QueryTranslator {
   }
 
   /** Returns the relation of a join with LATERAL, and the conditions by which the earlier rows find theirs. */
-  #addLateral({ relation: written, type }: FlinkJoin, outer: SelectedRows): [FlinkRelation, Expression[]] | undefined {
+  #addLateral(
+    { relation: written, type }: FlinkJoin,
+    isUsed: IsUsed,
+    outer: SelectedRows,
+  ): [FlinkRelation, Expression[]] | undefined {
     if (written.kind !== 'subquery' || !written.isLateral || /RIGHT|FULL/.test(type)) return undefined
     this.#planning.countInput()
-    const { clauses, correlation, items, isUnique, isOrdered } = this.#correlated(written.query, outer)
+    const { clauses, correlation, items, isUnique, isOrdered } = this.#correlated(written.query, outer, isUsed)
     const values = items.map((item) => unify([item], this.#translation)[0]!)
     const relation: Relation = {
       names: items.map(({ name }) => name),
@@ -191,7 +217,7 @@ export class QueryTranslator {
     ]
   }
 
-  #addRelation(written: FlinkRelation, scope: FromScope): FlinkRelation {
+  #addRelation(written: FlinkRelation, isUsed: IsUsed, scope: FromScope): FlinkRelation {
     const { alias, columnNames, position } = written
     this.#planning.countInput()
     const add = (relation: Relation) => scope.add(alias, withNames(relation, columnNames), position)
@@ -202,21 +228,21 @@ export class QueryTranslator {
       position,
     })
     if (written.kind === 'windows') throw rejectDifference('fromFunction', position)
-    if (written.kind === 'subquery') return addQuery(this.translate(written.query, scope.outer))
+    if (written.kind === 'subquery') return addQuery(this.translate(written.query, isUsed, scope.outer))
     if (written.name === ONE_ROW) return { ...written, alias: add(ONE_ROW_RELATION) }
     const table = this.#tables.find(written.name, position)
-    if ('definition' in table) return addQuery(this.#translateView(table, position))
+    if ('definition' in table) return addQuery(this.#translateView(table, isUsed, position))
     return { kind: 'source', name: labelOf(table), options: [], alias: add(this.#tables.use(table)), position }
   }
 
   /** The positions in a definition mean nothing to the user, so its errors and warnings get that of the view's name. */
-  #translateView(view: DatabaseView, position: Position): TranslatedQuery {
+  #translateView(view: DatabaseView, isUsed: IsUsed, position: Position): TranslatedQuery {
     const { warnings } = this.#translation
     const relocate = ({ code, problem, hint }: SqlError) =>
       new SqlError(code, `In the view ${view.name}: ${problem}`, { position, hint })
     const count = warnings.length
     try {
-      const translated = this.translate(parsePostgresQuery(view.definition).query)
+      const translated = this.translate(parsePostgresQuery(view.definition).query, isUsed)
       for (const warning of warnings.splice(count)) warnings.push(relocate(warning))
       warn(this.#translation, 'sourceView', position)
       return translated

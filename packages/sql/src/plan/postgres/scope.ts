@@ -149,8 +149,10 @@ export class FromScope {
     return toTyped(findOne(this.#list(source, position), name, position), position)
   }
 
-  expand(source: string | undefined, position: Position): Item[] {
-    return this.#list(source, position).map((one) => ({ ...toTyped(one, position), name: one.name }))
+  expand(source: string | undefined, position: Position, isKept = (_name: string) => true): Item[] {
+    return this.#list(source, position)
+      .filter(({ name }) => isKept(name))
+      .map((one) => ({ ...toTyped(one, position), name: one.name }))
   }
 
   /** Returns whether a column belongs to a table whose primary key is among the expressions, as GROUP BY allows. */

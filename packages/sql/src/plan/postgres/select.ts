@@ -4,16 +4,27 @@ import { type Expression, findParts, mapChildren, type Ordering } from '../../sy
 import type { FlinkJoin, FlinkQuery, FlinkSelect } from '../../syntax/flink/tree.ts'
 import { formatExpression } from '../../syntax/format-expression.ts'
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
-import { isSubquery } from '../../syntax/postgres/parse-expression.ts'
 import { findColumns, isSameExpression } from '../columns.ts'
 import { hasAggregate, isAggregate } from './aggregates.ts'
 import { alignCollections, listCollections } from './collections.ts'
 import { type Correlation, decorrelate, type SelectedRows } from './correlation.ts'
 import type { ExpressionTranslator } from './expressions.ts'
 import { keepFirstRows, type Stage } from './first-rows.ts'
+import { nameOfItem, UNNAMED } from './item-names.ts'
 import { type Clauses, clausesOver } from './relations.ts'
 import type { FromScope, Item, Relation } from './scope.ts'
-import { requireEquality, type Translation, type Typed, toSortKey, unify, valueOfSortKey, warn } from './typed.ts'
+import {
+  BOOL,
+  requireEquality,
+  TRUE,
+  type Translation,
+  type Typed,
+  toSortKey,
+  unify,
+  valueOfSortKey,
+  warn,
+} from './typed.ts'
+import type { IsUsed } from './used-columns.ts'
 import { WholeAggregate } from './whole-aggregate.ts'
 import { findWindowCalls, separatesPeers } from './windows.ts'
 
@@ -25,6 +36,8 @@ interface SelectContext {
   readonly rows: SelectedRows
   /** Set if the SELECT can use the columns of an outer row. */
   readonly outer: SelectedRows | undefined
+  /** Chooses the columns that `*` stands for. */
+  readonly isKept: IsUsed
   readonly expressions: ExpressionTranslator
   readonly translation: Translation
 }
@@ -95,7 +108,7 @@ export function translateSelect(select: FlinkSelect, limits: RowLimits, context:
   const checkTies = (isBroken: boolean, position: Position | undefined) => {
     if (isBroken) return
     if (orderBy.length === 0 && rows.scope.isOrdered) throw rejectDifference('unordered', position)
-    warn(translation, 'ties', position)
+    warn(translation, orderBy.length === 0 ? 'unorderedValues' : 'ties', position)
   }
   const sortedValues = sorted.map(valueOfSortKey)
   const varying = items.flatMap(({ node }) =>
@@ -145,9 +158,11 @@ function translateParts(
   } = context
   const items = select.items.flatMap((item): Item[] =>
     item.kind === 'expression'
-      ? [{ ...translate(item.expression), name: item.alias ?? nameOf(item.expression) ?? '?column?' }]
-      : scope.expand(item.source, item.position),
+      ? [{ ...translate(item.expression), name: nameOfItem(item) }]
+      : scope.expand(item.source, item.position, context.isKept),
   )
+  // The engine's rows need a column, even if they are only counted.
+  if (items.length === 0) items.push({ node: TRUE, type: BOOL, name: UNNAMED })
   const having = select.having && condition(select.having)
   /** GROUP BY prefers a column of FROM to an item of the same name, and ORDER BY prefers the item. */
   const readKey = (node: Expression, prefersItem: boolean): Typed => {
@@ -259,20 +274,4 @@ function completeKeys(keys: readonly Expression[], outputs: readonly Expression[
   const stray = others.find((column) => !scope.dependsOnKey(column, keys))
   if (stray === undefined) return [...keys, ...others]
   throw new SqlError('not-grouped', 'This column is neither in GROUP BY nor inside an aggregate.', stray)
-}
-
-/** Returns the name that PostgreSQL gives a column without an alias. */
-function nameOf(node: Expression): string | undefined {
-  if (node.kind === 'column') return node.name
-  if (node.kind === 'array') return 'array'
-  if (node.kind === 'subscript') return nameOf(node.base)
-  if (node.kind === 'case') return (node.otherwise && nameOf(node.otherwise)) ?? 'case'
-  if (node.kind !== 'call') return undefined
-  if (isSubquery(node)) {
-    const item = node.query.selects[0].items[0]!
-    if (node.name !== 'SELECT') return node.name === 'ANY' ? undefined : node.name.toLowerCase()
-    return item.kind === 'expression' ? (item.alias ?? nameOf(item.expression)) : undefined
-  }
-  if (node.name === '::' || node.name === 'COLLATE') return nameOf(node.arguments[0]!)
-  return node.name === 'AT TIME ZONE' ? 'timezone' : /^[a-z]/.test(node.name) ? node.name : undefined
 }

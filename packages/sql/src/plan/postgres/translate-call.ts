@@ -8,8 +8,8 @@ import { type CallContext, rejectArgument, type Site } from './site.ts'
 import { BOOL, coerce, requireEquality, type Typed, toSortKey, unify } from './typed.ts'
 import { WINDOW_FUNCTIONS } from './windows.ts'
 
-const VOLATILE =
-  /^(now|random|gen_random_uuid|uuid_generate_v\d|(clock|statement|transaction)_timestamp|current_setting|auth\.\w+)$/
+const VOLATILE = /^(now|random|gen_random_uuid|uuid_generate_v\d|(clock|statement|transaction)_timestamp)$/
+const SESSION = /^(current_setting|auth\.\w+)$/
 
 export function translateCall(call: Call, context: CallContext): Typed {
   const { name, position, arguments: operands } = call
@@ -19,7 +19,11 @@ export function translateCall(call: Call, context: CallContext): Typed {
     const isVolatile = VOLATILE.test(name)
     // An argument such as now() is the cause that the user has to hear of.
     if (!isVolatile) for (const operand of operands) if (operand.kind === 'call') translate(operand)
-    throw rejectDifference(isVolatile ? 'volatile' : 'other', position, `The function ${name}`)
+    throw rejectDifference(
+      isVolatile ? 'volatile' : SESSION.test(name) ? 'session' : 'unknownFunction',
+      position,
+      `The function ${name}`,
+    )
   }
   if (!AGGREGATES.has(name) && (call.isDistinct || call.filter || call.orderBy?.length))
     throw new SqlError(

@@ -36,15 +36,23 @@ export const DIFFERENCES = {
   ],
   fromFunction: [
     'A function in FROM, such as unnest or generate_series',
-    'Store its rows in a table, and join that. To search an array, write x = ANY (array).',
+    'If it is your own function in SQL, write its query as a subquery. If its rows never change, store them in a table, and join that. To search an array, write x = ANY (array).',
   ],
   nestedJoin: [
     'A join in parentheses, other than at the start of FROM',
     'Write it as a subquery that selects the columns that are used.',
   ],
   volatile: [
-    'The current time of day, a random value or the session',
+    'The current time of day, or a random value',
     'The result would change all the time, without any change of a row. Select the other columns, and apply it in a view of the target database, where an integer is a bigint. If whole days will do, use CURRENT_DATE.',
+  ],
+  session: [
+    'A value of the session, such as current_user or current_setting',
+    'A view has the same rows for all readers. Select the other columns, and apply it in a view of the target database.',
+  ],
+  unknownFunction: [
+    'Any other function',
+    'If it is your own function in SQL, write its body in its place. Otherwise leave it out, and compute it in a generated column of the source or in a view of the target database.',
   ],
   collation: [
     "The order of strings in a collation other than C or the database's ICU locale",
@@ -61,7 +69,7 @@ export const DIFFERENCES = {
   ],
   outerAfterCross: ['A RIGHT or FULL JOIN after a comma or a CROSS JOIN', 'Put the outer join in a subquery.'],
   other: [
-    'Any other function, operator, cast or type',
+    'Any other operator, cast or type',
     'Leave it out, and compute it in a generated column of the source or in a view of the target database.',
   ],
 } as const
@@ -94,7 +102,7 @@ export const CAVEATS = {
   ],
   unorderedValues: [
     'PostgreSQL takes these rows in any order, and the view may take another one.',
-    'Add an ORDER BY to the call.',
+    'Add an ORDER BY that ends with a key.',
   ],
   distinctValues: [
     "The view has PostgreSQL's distinct values, but may have them in another order.",

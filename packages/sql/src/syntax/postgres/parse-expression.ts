@@ -160,7 +160,8 @@ export class PostgresExpressions extends FlinkExpressions {
     if (kind === 'word' && ['EXISTS', 'SELECT', 'WITH'].includes(value)) throw rejectDifference('subquery', position)
     if (tokens.accept('CURRENT_DATE')) return callOf('current_date')
     if (tokens.accept('CURRENT_TIMESTAMP')) return callOf('now')
-    if (kind === 'word' && VOLATILE.test(value)) throw rejectDifference('volatile', position, value)
+    if (kind === 'word' && VOLATILE.test(value))
+      throw rejectDifference(value.includes('TIME') ? 'volatile' : 'session', position, value)
     if (kind === 'word' && TYPED_LITERALS.includes(value) && tokens.peek(1).kind === 'string') {
       const type = this.#type()
       const text = tokens.next().value
