@@ -176,6 +176,10 @@ describe.skipIf(!findPostgres() || !findMariadb())(
       await eventually(async () =>
         expect((await site.plan(file)).err).toContain('create the extension there, drop the table'),
       )
+      // An edit reads the table again, which does not bring the type.
+      await site.apply({ ...file, views: { urgent: { to, query: `${query} OR id = 1` } } })
+      await site.expectEqual('desk', 'urgent', `${query} OR id = 1`)
+      expect((await site.plan(file)).err).toContain('create the extension there')
       await site.postgres.sql('desk_out', 'CREATE EXTENSION citext; DROP TABLE urgent')
       await site.apply(file)
       expect(await site.expectEqual('desk', 'urgent', query)).toHaveLength(1)

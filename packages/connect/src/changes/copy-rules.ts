@@ -65,7 +65,9 @@ export class CopyRules {
 
   /** Closes the gaps that the read which begins with this record repairs. */
   async closeRepairedGaps({ originalTopic: topic, originalPartition, timestamp }: SinkRecord): Promise<void> {
-    await this.#context.closeGaps?.({ subjects: [topic, `${topic}-${originalPartition}`], beforeMs: timestamp ?? 0 })
+    // A read brings rows. Only the sink knows whether the target has gained a type.
+    const subjects = [topic, `${topic}-${originalPartition}`]
+    await this.#context.closeGaps?.({ subjects, exceptCode: 'TYPE_REPLACED', beforeMs: timestamp ?? 0 })
   }
 
   async #setAside(record: SinkRecord, error: DataError, policy: BadRecordPolicy): Promise<void> {

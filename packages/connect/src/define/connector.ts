@@ -357,6 +357,8 @@ export interface RepairedGaps {
   readonly subjects: readonly string[]
   /** Selects only the gaps with this code. */
   readonly code?: Gap['code']
+  /** Leaves out the gaps with this code. */
+  readonly exceptCode?: Gap['code']
   /** Selects only the gaps that last occurred before this time, in milliseconds since 1970. */
   readonly beforeMs?: number
 }

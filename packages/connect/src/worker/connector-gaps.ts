@@ -109,8 +109,8 @@ export class ConnectorGaps {
     return true
   }
 
-  async close({ subjects, code, beforeMs = Infinity }: RepairedGaps): Promise<void> {
-    for (const gap of this.list())
+  async close({ subjects, code, exceptCode, beforeMs = Infinity }: RepairedGaps): Promise<void> {
+    for (const gap of this.list().filter((gap) => gap.code !== exceptCode))
       if (subjects.includes(gap.subject) && gap.code === (code ?? gap.code) && gap.lastMs < beforeMs)
         await this.acknowledge(gap.id)
   }

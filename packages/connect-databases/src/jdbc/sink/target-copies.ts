@@ -282,8 +282,10 @@ export class TargetCopies {
     const { acceptTypes } = targetDdl[database.dialect.name]
     const accepted = types && (await acceptTypes?.([...types.values()], source?.connector, await database.connection()))
     if (database.dialect.name === 'PostgreSQL' && source?.connector === 'postgresql') {
-      for (const [column, type] of types ?? []) {
-        if (accepted?.includes(type)) continue
+      const missing = [...(types ?? [])].filter(([, type]) => !accepted?.includes(type))
+      if (types !== undefined && missing.length === 0)
+        await context.closeGaps?.({ subjects: [row.originalTopic], code: 'TYPE_REPLACED' })
+      for (const [column, type] of missing) {
         const detail = `the target lacks the type ${type}, so the column ${column} of ${live.name.name} has another`
         context.reportGap?.(
           { code: 'TYPE_REPLACED', subject: row.originalTopic, at: `${column} ${type}`, detail },
