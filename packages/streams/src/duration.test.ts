@@ -18,3 +18,7 @@ it.each(['0.5ms', '1.0001s', '1.00000000000000000001s', '-1s', '1e3s', '5', '999
     expect(() => toMs(duration as Duration, 'size')).toThrow(`size: "${duration}" is not a valid duration`)
   },
 )
+
+it('names an infinite duration', () => {
+  expect(() => toMs(Number.POSITIVE_INFINITY, 'within')).toThrow('within: Infinity is not a valid duration')
+})

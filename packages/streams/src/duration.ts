@@ -17,5 +17,7 @@ export function toMs(duration: Duration, what: string): number {
       if (scaled % scale === 0n && Number.isSafeInteger(ms)) return ms
     }
   }
-  throw new RangeError(`${what}: ${JSON.stringify(duration)} is not a valid duration, such as 500, "30s" or "5m"`)
+  throw new RangeError(
+    `${what}: ${typeof duration === 'number' ? duration : JSON.stringify(duration)} is not a valid duration, such as 500, "30s" or "5m"`,
+  )
 }
