@@ -1,5 +1,5 @@
 /** Has the source of a sync read tables again. */
-import { type Clock, sleepOn } from '@ottla/platform'
+import type { Clock } from '@ottla/platform'
 import type { ConnectApi } from '@ottla/platform/internal/connect-api'
 import { InputError } from '@ottla/record-io'
 import type { TableOffset } from './sync-tables.ts'
@@ -16,7 +16,7 @@ export async function readTableOffsets(connect: ConnectApi, sync: string): Promi
 /** Resolves when the connector's tasks have ended. */
 export async function stopConnector(connect: ConnectApi, clock: Clock, connector: string): Promise<void> {
   await connect.setState(connector, 'stop')
-  for (const endMs = clock.monotonicMs() + STOP_WITHIN_MS; ; await sleepOn(clock, POLL_MS)) {
+  for (const endMs = clock.monotonicMs() + STOP_WITHIN_MS; ; await clock.sleep(POLL_MS)) {
     const status = await connect.status(connector)
     if (status.connector.state === 'STOPPED' && status.tasks.length === 0) return
     if (clock.monotonicMs() > endMs)

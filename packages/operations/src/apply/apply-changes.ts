@@ -1,4 +1,4 @@
-import { messageOf, sleepOn } from '@ottla/platform'
+import { messageOf } from '@ottla/platform'
 import { InputError } from '@ottla/record-io'
 import { isUnknownTopic } from '../topics.ts'
 import type { Adapter, Services, Step } from './adapter.ts'
@@ -59,7 +59,7 @@ async function untilVisible(
         : adapter.plan(declaration, state, { ...options, rotate: false }, findings)
     return pending.find(({ name }) => names.has(name))
   }
-  for (const deadlineMs = clock.now() + VISIBLE_WITHIN_MS; ; await sleepOn(clock, POLL_MS)) {
+  for (const deadlineMs = clock.now() + VISIBLE_WITHIN_MS; ; await clock.sleep(POLL_MS)) {
     const pending = await adapter
       .read(services, declaration, 'declared')
       .then(findPending, (error: unknown) => (isUnknownTopic(error) ? batch[0] : Promise.reject(error)))

@@ -1,4 +1,3 @@
-import { sleepOn } from '@ottla/platform'
 import { InputError } from '@ottla/record-io'
 import type { Services } from '../adapter.ts'
 import type { Query } from './sql-catalog.ts'
@@ -20,7 +19,7 @@ export async function rebuildTable(services: Services, statement: Statement): Pr
 /** Waits until the latest query of a table has taken it over. */
 export async function untilRebuilt({ sql, client: { clock } }: Services, name: string): Promise<void> {
   let id: string | undefined
-  for (let workedMs = clock.now(); ; await sleepOn(clock, POLL_MS)) {
+  for (let workedMs = clock.now(); ; await clock.sleep(POLL_MS)) {
     const [{ queryDescriptions }] = (await sql!.execute('SHOW QUERIES EXTENDED;')) as [{ queryDescriptions: Query[] }]
     id ??= queryDescriptions.findLast(({ sinks }) => sinks.includes(name))?.id
     const query = queryDescriptions.find((one) => one.id === id)

@@ -1,4 +1,3 @@
-import { sleepOn } from '@ottla/platform'
 import { InputError } from '@ottla/record-io'
 import { HIDDEN_SECRET } from '../../security/connect-secrets.ts'
 import {
@@ -276,7 +275,7 @@ async function previewWithInput(services: Services, statement: Statement) {
   const { clock } = services.client
   let checkAtMs = clock.now() + WRITER_CHECK_MS
   const waitsItself = statement.prelude.some((one) => /^ASSERT/i.test(one))
-  for (const deadlineMs = clock.now() + INPUT_WITHIN_MS; ; await sleepOn(clock, POLL_MS)) {
+  for (const deadlineMs = clock.now() + INPUT_WITHIN_MS; ; await clock.sleep(POLL_MS)) {
     const preview = (await requestPreviews(services.sql!, [statement]))![0]!
     if (!preview.lacksInput || preview.problem === undefined || waitsItself) return preview
     if (services.connect && clock.now() >= checkAtMs) {

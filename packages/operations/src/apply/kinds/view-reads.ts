@@ -1,6 +1,5 @@
 /** A sync's topics keep only recent changes, so the query of a view starts at a new read of each of its tables. */
 import type { Client } from '@ottla/client'
-import { sleepOn } from '@ottla/platform'
 import { InputError } from '@ottla/record-io'
 import { readTableOffsets, requestReads } from '../../sync-reads.ts'
 import { syncHealth } from '../../work-problems.ts'
@@ -48,7 +47,7 @@ export async function awaitReads(
   const { client } = services
   const connect = apiOf(services)
   const searches = new Map(tables.map((table) => [table, new ReadSearch()]))
-  for (let workedMs = client.clock.now(); ; await sleepOn(client.clock, POLL_MS)) {
+  for (let workedMs = client.clock.now(); ; await client.clock.sleep(POLL_MS)) {
     // A state is stored after the records that it describes, so it is read before them.
     const offsets = await readTableOffsets(connect, sync)
     const existing = new Set((await client.admin.topics.list()).map(({ name }) => name))

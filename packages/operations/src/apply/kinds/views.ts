@@ -1,4 +1,4 @@
-import { messageOf, sleepOn } from '@ottla/platform'
+import { messageOf } from '@ottla/platform'
 import { InputError } from '@ottla/record-io'
 import { readTableOffsets, stopConnector } from '../../sync-reads.ts'
 import { type Adapter, type Difference, deletionOf, inTurn, type Risk, type Services, type Step } from '../adapter.ts'
@@ -303,7 +303,7 @@ async function awaitView(services: Services, name: string, { to, request }: Chan
       throw new InputError(
         `the connector ${viewSinkOf(request.sync, name)} has not created its table in the target; ottla cluster health --services shows why`,
       )
-    await sleepOn(clock, POLL_MS)
+    await clock.sleep(POLL_MS)
   }
 }
 
