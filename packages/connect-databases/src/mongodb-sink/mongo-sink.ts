@@ -8,6 +8,7 @@ import { topicProblems } from './topic-settings.ts'
 /** A sink connector that writes documents to MongoDB, or applies Debezium's change events to it. */
 export const mongodbSink = defineSink({
   handlesFailures: true,
+  takesConnectValues: true,
   name: 'com.mongodb.kafka.connect.MongoSinkConnector',
   taskClassName: 'com.mongodb.kafka.connect.sink.MongoSinkTask',
   version: '2.0.0',

@@ -60,6 +60,7 @@ export const fileStreamSource = defineSource({
 /** A sink connector that appends each record's value to a text file as one line. */
 export const fileStreamSink = defineSink({
   handlesFailures: true,
+  takesConnectValues: true,
   name: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
   taskClassName: 'org.apache.kafka.connect.file.FileStreamSinkTask',
   version: '4.3.1',

@@ -204,6 +204,11 @@ export interface SinkPlugin extends ConnectorPlugin {
    * be repeated. The worker then never splits a batch, and a DataError fails the task.
    */
   readonly handlesFailures?: boolean
+  /**
+   * Whether `put` gets the converter's own values, with `TypedNumber` and `Decimal` for schemaless numbers, instead of
+   * ordinary copies. The task must not change them, because a retry gets the same objects.
+   */
+  readonly takesConnectValues?: boolean
   /** Whether the sink stores its positions in its target. Use `defineTrackingSink`, which sets it. */
   readonly tracksPositions?: boolean
   /** Whether the tasks take schemaless JSON unparsed. Use the option of `defineTrackingSink`, which sets it. */

@@ -114,6 +114,8 @@ export interface SinkDefinition<Shape extends SettingsShape, Key = ConnectValue,
   applies?(settings: SettingsOf<Shape>): ChangeSupport | undefined
   /** See `SinkPlugin`. */
   readonly handlesFailures?: boolean
+  /** See `SinkPlugin`. */
+  readonly takesConnectValues?: boolean
   /** Starts one task with its parsed settings. An error fails the task. */
   start(
     settings: SettingsOf<Shape>,
@@ -188,12 +190,13 @@ export function defineSource<Shape extends SettingsShape>(definition: SourceDefi
 export function defineSink<Shape extends SettingsShape, Key = ConnectValue, Value = ConnectValue>(
   definition: SinkDefinition<Shape, Key, Value>,
 ): SinkPlugin {
-  const { settings, start, applies, handlesFailures } = definition
+  const { settings, start, applies, handlesFailures, takesConnectValues } = definition
   const base = connectorOf(definition)
   const plugin: SinkPlugin = {
     ...base,
     kind: 'sink',
     ...(handlesFailures && { handlesFailures }),
+    ...(takesConnectValues && { takesConnectValues }),
     ...(applies && { applies: (properties) => applies(parseSettings(settings, base.config, properties)) }),
     startTask: async (properties, context) =>
       (await start(

@@ -104,6 +104,25 @@ test.each([
   await expect(map(placed, order)).rejects.toThrow(message)
 })
 
+test('passes a long number as a number, and keeps its digits if it stays in its field', async () => {
+  const map = await open((value) => ({ value: { ...value, gross: (value as { avg: number }).avg + 1 } }))
+  const { record } = await map({ avg: Decimal.parse('3.3333333333333333')! }, null, false)
+  expect(formatValueAsJson(record)).toBe(`{"avg":3.3333333333333333,"gross":${10 / 3 + 1}}`)
+})
+
+test('leaves the dates and bytes of its input unchanged for a retry', async () => {
+  const create = () => ({ at: new Date(0), bytes: Buffer.of(1) })
+  const input = create()
+  const map = await open((value) => {
+    const { at, bytes } = value as typeof input
+    at.setTime(5)
+    bytes.fill(5)
+    return {}
+  })
+  await map(input, null, false)
+  expect(input).toEqual(create())
+})
+
 class Row {
   readonly _id = new URL('https://example.com/7')
   readonly since = new Date(0)

@@ -1,9 +1,9 @@
 import type { CallContext } from '@ottla/client'
 import { isThenable } from '@ottla/client/internal/user-code'
-import { ConfigError, type ConnectSchema, type ConnectValue, isPlainObject } from '@ottla/connect-data'
+import { ConfigError, type ConnectSchema, type ConnectValue, Decimal, isPlainObject } from '@ottla/connect-data'
 import type { RecordMapper, TransformContext } from '../plugin.ts'
 import type { ConnectRecord } from '../record.ts'
-import { fromOrdinary, toOrdinary } from './ordinary-value.ts'
+import { fromOrdinary, type OrdinaryOptions, restoreNumbers, toOrdinary } from './ordinary-value.ts'
 import { SchemaFollower } from './schema-follower.ts'
 
 /** The parts of a record that a transform changes. The others stay as they are. */
@@ -29,6 +29,9 @@ export interface MapperDefinition<Settings, Key, Value> {
   start(settings: Settings, context: TransformContext): TransformTask<Key, Value> | Promise<TransformTask<Key, Value>>
 }
 
+/** The input with all digits of its numbers. */
+type Exact = Pick<ConnectRecord, 'key' | 'value'>
+
 const CONCURRENCY_MAX = 1_000
 const CHANGEABLE = new Set(['topic', 'partition', 'key', 'keySchema', 'value', 'valueSchema', 'timestamp', 'headers'])
 const EXPECTED = 'Return { value: … }, an array of such objects, or null to drop the record'
@@ -44,7 +47,7 @@ export function createMapper<Settings>(
   const [keys, values] = [new SchemaFollower(), new SchemaFollower(fields)]
   let task: TransformTask | undefined
 
-  function applyChanges<R extends ConnectRecord>(record: R, changes: RecordChanges): R {
+  function applyChanges<R extends ConnectRecord>(record: R, changes: RecordChanges, exact: Exact | undefined): R {
     if (!isPlainObject(changes as unknown))
       throw new TypeError(`the transform returned a ${typeof changes}. ${EXPECTED}`)
     const changed: Record<string, unknown> = { ...(record as object) }
@@ -53,7 +56,8 @@ export function createMapper<Settings>(
       if (!CHANGEABLE.has(name)) continue
       // A misspelt field would otherwise make a tombstone, or leave the record unchanged.
       if (part === undefined) throw new TypeError(`the transform returned undefined as the record's ${name}`)
-      changed[name] = name === 'key' || name === 'value' ? fromOrdinary(part, name) : part
+      changed[name] =
+        name === 'key' || name === 'value' ? restoreNumbers(fromOrdinary(part, name), exact?.[name]) : part
     }
     for (const [name, follower] of [
       ['key', keys],
@@ -66,9 +70,9 @@ export function createMapper<Settings>(
     return changed as R
   }
 
-  function toRecords<R extends ConnectRecord>(record: R, result: TransformResult): R[] {
+  function toRecords<R extends ConnectRecord>(record: R, result: TransformResult, exact: Exact | undefined): R[] {
     if (result === undefined) throw new TypeError(`the transform returned nothing. ${EXPECTED}`)
-    return result === null ? [] : [result].flat().map((changes) => applyChanges(record, changes))
+    return result === null ? [] : [result].flat().map((changes) => applyChanges(record, changes, exact))
   }
 
   return {
@@ -79,11 +83,21 @@ export function createMapper<Settings>(
         throw new ConfigError('the start of a transform must return an object with the method transform')
     },
     map(record, call) {
-      const [key, value] = [toOrdinary(record.key, record.keySchema), toOrdinary(record.value, record.valueSchema)]
-      const result = task!.transform({ ...record, key, value }, call)
-      if (!isThenable(result)) return toRecords(record, result)
-      return Promise.resolve(result).then((awaited) => toRecords(record, awaited))
+      let hasLongNumber = false
+      const onReplaced = (wrapper: unknown) => {
+        hasLongNumber ||= wrapper instanceof Decimal
+      }
+      const parts = copyParts(record, { onReplaced })
+      const exact = hasLongNumber ? copyParts(record, { keepsDecimals: true }) : undefined
+      const headers = record.headers.map((header) => ({ ...header }))
+      const result = task!.transform({ ...record, ...parts, headers }, call)
+      if (!isThenable(result)) return toRecords(record, result, exact)
+      return Promise.resolve(result).then((awaited) => toRecords(record, awaited, exact))
     },
     close: () => task?.stop?.(),
   }
+}
+
+function copyParts({ key, keySchema, value, valueSchema }: ConnectRecord, options: OrdinaryOptions) {
+  return { key: toOrdinary(key, keySchema, options), value: toOrdinary(value, valueSchema, options) }
 }

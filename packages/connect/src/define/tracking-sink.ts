@@ -12,7 +12,7 @@ export interface TrackingSinkContext extends WorkerProvided<SinkContext> {
 /** The argument of `defineTrackingSink`. */
 export interface TrackingSinkDefinition<Shape extends SettingsShape, Key = ConnectValue, Value = ConnectValue>
   extends Omit<SinkDefinition<Shape, Key, Value>, 'start' | 'handlesFailures'> {
-  /** Whether the tasks take schemaless JSON unparsed, and call `reader.parse` if they need its value. Defaults to false. */
+  /** Whether the tasks take schemaless JSON unparsed, and call `reader.parse` if they need its value. It implies `takesConnectValues`. Defaults to false. */
   readonly parsesJson?: boolean
   /** Starts one task with its parsed settings. An error fails the task. */
   start(

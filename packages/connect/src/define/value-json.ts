@@ -1,4 +1,13 @@
 import { type ConnectSchema, type ConnectValue, JsonWriter } from '@ottla/connect-data'
+import { restoreNumbers } from './ordinary-value.ts'
+
+/** The worker and a bundled plug-in have their own copies of this module. The property survives `{ ...record }`. */
+export const EXACT_VALUE = Symbol.for('@ottla/connect/exact-value')
+
+/** A sink's record, which has the converter's value too if the worker has replaced numbers in it. */
+export interface WithExactValue {
+  [EXACT_VALUE]?: { readonly value: ConnectValue; isUsed: boolean }
+}
 
 const writer = new JsonWriter({ writesNumericDecimals: true, replacesNull: 'required' })
 
@@ -21,5 +30,8 @@ export function formatValueAsJson(record: {
   /** Its schema, or null if it has none. */
   readonly valueSchema: ConnectSchema | null
 }): string {
-  return record.value === null ? 'null' : writer.writerOf(record.valueSchema)(record.value as ConnectValue)
+  if (record.value === null) return 'null'
+  const exact = (record as WithExactValue)[EXACT_VALUE]
+  if (exact !== undefined) exact.isUsed = true
+  return writer.writerOf(record.valueSchema)(restoreNumbers(record.value as ConnectValue, exact?.value))
 }

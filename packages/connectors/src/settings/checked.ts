@@ -37,6 +37,7 @@ export function checkedSink<Shape extends SettingsShape>(
 ): SinkPlugin {
   return defineSink({
     handlesFailures: true,
+    takesConnectValues: true,
     tasks: (_settings, tasksMax) => Array.from({ length: tasksMax }, () => ({})),
     alterOffsets: () => true,
     ...definition,

@@ -10,6 +10,7 @@ import { debeziumSinkOriginal, debeziumSinkProblems, debeziumSinkSettings, toSin
 /** A sink connector that applies Debezium's change events, or plain rows, to PostgreSQL, MySQL, MariaDB or SQLite tables. */
 export const debeziumSink = defineSink({
   handlesFailures: true,
+  takesConnectValues: true,
   name: 'io.debezium.connector.jdbc.JdbcSinkConnector',
   taskClassName: 'io.debezium.connector.jdbc.JdbcSinkConnectorTask',
   version: '3.3.1.Final',

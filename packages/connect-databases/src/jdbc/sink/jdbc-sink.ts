@@ -8,6 +8,7 @@ import { JdbcSinkTask } from './sink-task.ts'
 /** A sink connector that writes records to PostgreSQL, MySQL, MariaDB or SQLite tables. */
 export const jdbcSink = defineSink({
   handlesFailures: true,
+  takesConnectValues: true,
   name: 'io.confluent.connect.jdbc.JdbcSinkConnector',
   taskClassName: 'io.confluent.connect.jdbc.sink.JdbcSinkTask',
   version: JDBC_VERSION,

@@ -141,7 +141,7 @@ export class SinkWriter {
     await scope.call('put', () =>
       records.length === 0
         ? task.put(records, { signal: scope.closing })
-        : scope.handle('put', (call) => task.put(records, call)),
+        : scope.handle('put', (call) => slot.put(records, call)),
     )
     if (!flushes) return
     const ends = findEnds(records)

@@ -1,5 +1,9 @@
+import type { CallContext } from '@ottla/client'
+import { isThenable } from '@ottla/client/internal/user-code'
 import type { SinkContext, SinkPlugin, SinkTask } from '../../define/connector.ts'
+import type { SinkRecord } from '../../record.ts'
 import type { TaskScope } from '../task-scope.ts'
+import { OrdinaryRecords } from './ordinary-records.ts'
 import { nameOf, type SinkPartitions } from './sink-partitions.ts'
 
 /** Holds a sink's task. A failed one can be replaced while its consumer stays in the group, and keeps its records. */
@@ -12,13 +16,15 @@ export class TaskSlot {
   readonly #plugin: SinkPlugin
   readonly #partitions: SinkPartitions
   readonly #context: SinkContext
+  readonly #ordinary: OrdinaryRecords | undefined
   #stopping = new AbortController()
 
   constructor(scope: TaskScope, plugin: SinkPlugin, partitions: SinkPartitions, context: SinkContext) {
     this.#scope = scope
     this.#plugin = plugin
     this.#partitions = partitions
-    this.#context = context
+    this.#ordinary = plugin.takesConnectValues || plugin.parsesJson ? undefined : new OrdinaryRecords(scope)
+    this.#context = this.#ordinary?.adapt(context) ?? context
     scope.signal.addEventListener('abort', () => this.#stopping.abort(scope.signal.reason), { once: true })
   }
 
@@ -32,6 +38,18 @@ export class TaskSlot {
     this.isRetired = false
     const { all } = this.#partitions
     if (all.length > 0) await scope.call('open', () => this.task.open?.(all.map(nameOf)))
+  }
+
+  /** Passes records to the task, in the form that its plug-in takes. */
+  put(records: readonly SinkRecord[], call: CallContext): void | Promise<void> {
+    const ordinary = this.#ordinary
+    if (ordinary === undefined) return this.task.put(records, call)
+    const copies = records.map((record) => ordinary.copy(record))
+    // The task may empty the array that it gets.
+    const result = this.task.put([...copies], call)
+    return isThenable(result)
+      ? Promise.resolve(result).then(() => ordinary.checkDigits(copies))
+      : ordinary.checkDigits(copies)
   }
 
   /** Stops the task without a flush, which ends its connections and discards its buffer. */

@@ -111,11 +111,6 @@ const mistakes: readonly [SinkScenario, string, (store: Store) => SinkTask, obje
     (store) => ({ put: (records) => void (store.isDown || store.write(records)) }),
   ],
   [
-    'retry',
-    'committed but not written',
-    (store) => ({ put: (records) => store.write((records as SinkRecord[]).splice(0)) }),
-  ],
-  [
     'tombstones',
     'reject them with a BadRecordError',
     (store) => ({ put: (records) => store.write(records.filter(({ value }) => Object.keys(value!))) }),
