@@ -121,6 +121,21 @@ export class Plugins {
     return [...own.map((tables) => ({ prefix: '', tables })), ...transforms]
   }
 
+  /** Returns the names of the settings that a connector or one of its transforms declares as secret. */
+  listPasswords(properties: Properties): Set<string> {
+    const transforms = splitList(properties.transforms)
+      .slice(0, ALIASES_MAX)
+      .map((alias) => {
+        const prefix = `transforms.${alias}.`
+        return [prefix, findPlugin(this.transformations, properties[`${prefix}type`]?.trim() ?? '')] as const
+      })
+    return new Set(
+      [['', this.findConnector(properties)] as const, ...transforms].flatMap(([prefix, plugin]) =>
+        Object.entries(plugin?.config ?? {}).flatMap(([name, { type }]) => (type === 'PASSWORD' ? prefix + name : [])),
+      ),
+    )
+  }
+
   /** Returns the classes in a connector's config that this worker does not have. */
   findMissing(properties: Properties): string[] {
     const aliased = (list: string) => splitList(properties[list]).map((alias) => `${list}.${alias}.type`)

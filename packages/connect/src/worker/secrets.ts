@@ -45,8 +45,8 @@ export class Secrets {
     const raw = this.#plugins.complete(given)
     try {
       const { texts, secrets } = this.#providers.resolve(definedEntries(raw), 'network')
-      const config = this.#plugins.findConnector(raw)?.config
-      const passwords = [...texts].filter(([name]) => config?.[name]?.type === 'PASSWORD' || isSecretName(name))
+      const declared = this.#plugins.listPasswords(raw)
+      const passwords = [...texts].filter(([name]) => declared.has(name) || isSecretName(name))
       const all = [...secrets, ...passwords.map(([, value]) => value)].map((secret) => secret.trim())
       const distinct = [...new Set(all)].filter(({ length }) => length >= SECRET_LENGTH_MIN)
       return {
@@ -63,10 +63,9 @@ export class Secrets {
    * includes a URL with a login or a key, and a secret of `connector` that was copied into another setting.
    */
   mask(settings: Properties, connector: Properties): Properties {
-    const config = this.#plugins.findConnector(connector)?.config
+    const declared = this.#plugins.listPasswords(connector)
     // Masking a value that is no secret does no harm, so it goes further than redaction.
-    const isSecret = (name: string, value: string) =>
-      config?.[name]?.type === 'PASSWORD' || isSecretSetting(name, value)
+    const isSecret = (name: string, value: string) => declared.has(name) || isSecretSetting(name, value)
     const secrets = definedEntries(connector).flatMap(([name, value]) =>
       isSecret(name, value) && value.length >= SECRET_LENGTH_MIN && !/^(true|false)$/i.test(value) ? [value] : [],
     )
