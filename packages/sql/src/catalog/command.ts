@@ -80,7 +80,9 @@ export const CONNECTORS_VERSION = 10
 export const STATE_TTL_SETTING = 'ksql.table.exec.state.ttl'
 /** Likewise for a live view. */
 export const VIEW_VERSION = 11
-export const NEWEST_VERSION = VIEW_VERSION
+/** Every new view has this version, because its plan may have the steps `oneRow` and `window`, and further functions. */
+export const WIDER_VIEW_VERSION = 12
+export const NEWEST_VERSION = WIDER_VIEW_VERSION
 
 /** A planned statement, as it is stored in the command topic. Applying it needs neither the planner nor a registry. */
 export interface Command {
@@ -96,6 +98,7 @@ export interface Command {
     | typeof REBUILD_VERSION
     | typeof CONNECTORS_VERSION
     | typeof VIEW_VERSION
+    | typeof WIDER_VIEW_VERSION
   readonly statement: string
   readonly change: CatalogChange
 }
@@ -103,7 +106,7 @@ export interface Command {
 /** Returns the oldest version that can express a change. `settings` are the server's, with the request's overrides. */
 export function chooseVersion(change: CatalogChange, settings: PersistentQuery['settings']): Command['version'] {
   const query = 'query' in change ? change.query : undefined
-  if (query?.plan.target.view) return VIEW_VERSION
+  if (query?.plan.target.view) return WIDER_VIEW_VERSION
   if (change.kind === 'putSource' && change.source.connector) return CONNECTORS_VERSION
   if (change.kind === 'putSource' && change.source.valueFormat.changes !== undefined) return CONNECTORS_VERSION
   if (query && listSteps(query.plan.step).some(needsConnectorsVersion)) return CONNECTORS_VERSION

@@ -10,6 +10,7 @@ import {
   REBUILD_VERSION,
   SLICES_VERSION,
   VIEW_VERSION,
+  WIDER_VIEW_VERSION,
 } from '../catalog/command.ts'
 import type { Step } from '../catalog/query-plan.ts'
 import type { BoundExpression } from '../expressions/bound.ts'
@@ -36,6 +37,7 @@ const VERSIONS = [
   REBUILD_VERSION,
   CONNECTORS_VERSION,
   VIEW_VERSION,
+  WIDER_VIEW_VERSION,
 ]
 
 describe.each(VERSIONS)('the data of version %i', (version) => {
@@ -89,6 +91,7 @@ it('has stored commands with every kind of change, step and expression, and with
     source: 1, read: 1, filter: 1, project: 1, flatten: 1, rekey: 1, repartition: 1, toStream: 1, toTable: 1,
     aggregate: 1, join: 1, union: 1, deduplicate: 1, rank: 1, materialize: 1, gather: 1,
     stamp: 1, sort: 1, close: 1, over: 1, firstSeen: 1, regularJoin: 1, upsert: 1, retract: 1, toChangelog: 1, copy: 1,
+    oneRow: 1, window: 1,
     slot: 1, literal: 1, unit: 1, variable: 1, lambda: 1, field: 1, subscript: 1, negate: 1, not: 1, isNull: 1, cast: 1,
     convert: 1, arithmetic: 1, comparison: 1, logical: 1, between: 1, in: 1, like: 1, case: 1, array: 1, map: 1,
     struct: 1, call: 1,
