@@ -70,7 +70,7 @@ it.each([
     options: { requiresClientCertificates: true, authorities: expect.stringContaining(authority.certificate.trim()) },
     honoured: ['ssl.keystore.location', 'ssl.truststore.location', name],
   })
-  expect((await enforceFileSecurity(settings, { users: 'users.txt' }, false)).honoured).toEqual([
+  expect((await enforceFileSecurity(settings, { users: 'users.txt' }, false))?.honoured).toEqual([
     'ssl.keystore.location',
   ])
   const waitForKafka = () => Promise.reject(new Error('the settings were accepted'))

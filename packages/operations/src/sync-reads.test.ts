@@ -8,6 +8,6 @@ it('keeps the process alive while a connector stops, so that a command can resum
   const clock = new NodeClock()
   // Unlike a sleep, a timer lets the process exit.
   const setTimer = vi.spyOn(clock, 'setTimer')
-  await stopConnector({ setState: async () => {}, status }, clock, 'sync-shop-source')
+  await stopConnector({ setState: async () => {}, status } as never, clock, 'sync-shop-source')
   expect([states, setTimer.mock.calls]).toEqual([[], []])
 })

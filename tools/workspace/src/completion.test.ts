@@ -27,14 +27,14 @@ test("an editor offers all options in camelCase before Kafka's dotted names", { 
     api.close()
     rmSync(project, { recursive: true, force: true })
   })
-  const { languageService } = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)
+  const { languageService } = api.createSnapshot({ openProjects: [config] }).getConfiguredProject(config)!
 
   for (const call of CALLS) {
-    const { entries } = languageService.getCompletionsAtPosition(entry, SOURCE.indexOf(call) + call.indexOf('{') + 1)
+    const { entries } = languageService.getCompletionsAtPosition(entry, SOURCE.indexOf(call) + call.indexOf('{') + 1)!
     const ranksOf = (isDotted: boolean) =>
-      entries.flatMap(({ name, sortText }) => (name.includes('.') === isDotted ? [sortText] : [])).sort()
+      entries.flatMap(({ name, sortText }) => (name.includes('.') === isDotted ? [sortText!] : [])).sort()
     expect(ranksOf(true).length, call).toBeGreaterThan(5)
     const lastCurrent = ranksOf(false).findLast((rank) => !rank.startsWith('z'))
-    expect(ranksOf(true)[0] > lastCurrent, call).toBe(true)
+    expect(ranksOf(true)[0]! > lastCurrent!, call).toBe(true)
   }
 })

@@ -19,7 +19,7 @@ const PIECES = [
 
 it('reads a range of a batch as it reads a view, also with damaged UTF-8 and a byte order mark', () => {
   const serde = string()
-  const read = findStringReader(serde)
+  const read = findStringReader(serde)!
   let fastCount = 0
   for (const padding of ['', '78'.repeat(20)])
     for (const first of PIECES)
@@ -27,7 +27,7 @@ it('reads a range of a batch as it reads a view, also with damaged UTF-8 and a b
         const batch = new Uint8Array(Buffer.from(`c3${first}${padding}${second}a9`, 'hex'))
         const fast = read(batch, 1, batch.length - 1)
         if (fast === undefined) continue
-        expect(fast).toBe(serde.deserialize(batch.subarray(1, -1), { topic: 't', part: 'value' }))
+        expect(fast).toBe(serde.deserialize(batch.subarray(1, -1), { topic: 't', part: 'value' }, []))
         fastCount++
       }
   expect(fastCount).toBeGreaterThan(100)

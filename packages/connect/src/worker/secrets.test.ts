@@ -11,7 +11,7 @@ test("hides a transform's setting that is declared as a secret, whatever its nam
     region: z.string().describe('Where it runs.'),
   }
   const lookup = defineTransform({ name: 'Lookup', settings, start: () => ({ transform: () => null }) })
-  const secrets = new Secrets(new ConfigProviders(new Map(), {}), new Plugins([lookup]))
+  const secrets = new Secrets(new ConfigProviders(new Map(), {} as never), new Plugins([lookup]))
   const given = {
     transforms: 'crm',
     'transforms.crm.type': 'Lookup',

@@ -50,7 +50,7 @@ const idAt = (offsets: string) => expect.stringMatching(`^${offsets}~`)
 it('warns in its first event of a filter that rounds an integer', async () => {
   await topicWith('rounded', 1)
   const [ready] = await (await open('rounded', filter('value.id == 9007199254740993'))).until('ready')
-  expect(ready.data.warning).toContain("valueText.includes('9007199254740993')")
+  expect(ready!.data.warning).toContain("valueText.includes('9007199254740993')")
 })
 
 it('streams new records as JSON, text or base64', async () => {

@@ -94,7 +94,7 @@ it("forwards writes over TLS with the client's credentials", { tags: 'slow' }, a
 
 it('serves only clients with a certificate, and shows its own when it forwards', { tags: 'slow' }, async () => {
   const [authority, stranger] = [new TestAuthority(), new TestAuthority()]
-  const identityFrom = (issuer) => {
+  const identityFrom = (issuer: TestAuthority) => {
     const { certificate: certificateChain, key } = issuer.issue({ name: 'someone', hosts: ['127.0.0.1'] })
     return { certificateChain, key }
   }
@@ -102,12 +102,12 @@ it('serves only clients with a certificate, and shows its own when it forwards',
   const startMutual = () =>
     start('mutual', { tls: identityFrom(authority), authorities, requiresClientCertificates: true })
   const nodes = [await startMutual(), await startMutual()]
-  const register = async (node, identity) => {
+  const register = async (node: SchemaRegistryServer, identity?: ReturnType<typeof identityFrom>) => {
     const caller = new HttpForwarder({ timeoutMs: 30_000, tls: async () => ({ authorities, identity }) })
     const headers = { 'content-type': 'application/json' }
-    const request = { method: 'POST', url: `/subjects/s${node.listeners[0].port}/versions`, headers }
+    const request = { method: 'POST', url: `/subjects/s${node.listeners[0]!.port}/versions`, headers }
     return caller
-      .forward(`https://127.0.0.1:${node.listeners[0].port}`, { ...request, body: JSON.stringify(fixed(1)) })
+      .forward(`https://127.0.0.1:${node.listeners[0]!.port}`, { ...request, body: JSON.stringify(fixed(1)) })
       .finally(() => caller.close())
   }
   for (const node of nodes) {

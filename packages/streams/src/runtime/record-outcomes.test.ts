@@ -333,7 +333,7 @@ describe('an asynchronous function with the safe defaults', () => {
   it('sets a bad record of a global table aside, and goes on with the table', () =>
     Scene.run(async (scene) => {
       const builder = new StreamsBuilder({ defaults: text })
-      const prices = builder.globalTable('table', { store: 'prices', value: json() })
+      const prices = builder.globalTable('table', { store: 'prices', value: json<number>() })
       builder
         .stream('in')
         .join(

@@ -8,9 +8,9 @@ it('reports the records that a join with a table drops for a null key or value',
   const builder = new StreamsBuilder({ defaults: text })
   builder
     .stream('in')
-    .join(builder.table('table'), (left, right) => left + right)
+    .join(builder.table('table'), (left, right) => `${left}${right}`)
     .to('out')
-  const missing = []
+  const missing: string[] = []
   const driver = new TopologyTestDriver(builder.build(), {
     droppedRecordHandler: (record) => missing.push(record.missing),
   })
@@ -20,6 +20,6 @@ it('reports the records that a join with a table drops for a null key or value',
     ['a', null],
     ['a', 'without a row'],
   ])
-    await input.pipeInput(key, value, 0)
+    await input.pipeInput(key!, value!, 0)
   expect(missing).toEqual(['key', 'value'])
 })
