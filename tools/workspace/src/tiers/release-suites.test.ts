@@ -19,7 +19,7 @@ const IN_TEST_FILES: Record<string, Record<string, string>> = {
 /** These print or record something, and check nothing. */
 const NOT_CHECKS = ['help', 'list', 'console-pictures', 'debezium-record']
 
-const steps = releaseSuites.flatMap((suite) => suite.steps)
+const steps = releaseSuites.flatMap((suite) => suite.steps).flatMap((step) => step.split(' && '))
 
 it.for(Object.keys(IN_TEST_FILES))('has every command of %s in a tier', { tags: 'tools' }, async (tool) => {
   const folder = join(workspaceFolder(), 'tools', tool)

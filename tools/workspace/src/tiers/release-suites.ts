@@ -114,10 +114,11 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     steps: ['node tools/workspace/try-platform.mjs here macos wine arm64'],
     inputs: 'code',
   },
-  { name: 'deploy', steps: endToEnd('deploy', 'compose-files tools/end-to-end/compose-files') },
+  { name: 'deploy', steps: endToEnd('deploy', 'compose-files tools/end-to-end/compose-files'), inputs: 'code' },
   {
     name: 'images',
-    steps: endToEnd('build-images --base "$INPUT"', 'deploy --images'),
+    // One step, because a reused build would leave the images of whichever commit was built last.
+    steps: [endToEnd('build-images --base "$INPUT"', 'deploy --images').join(' && ')],
     needs: 'base-image',
     inputs: 'code',
   },
