@@ -112,7 +112,8 @@ it('continues after an interruption', async () => {
   const running = run({}, { b: 'hang' })
   await expect.poll(() => existsSync(join(clone.root, '.git/server')), { timeout: 60_000 }).toBe(true)
   process.listeners('SIGHUP').find((listener) => !listeners.includes(listener))!('SIGHUP')
-  expect(await running).toMatchObject({ code: 129, ran: 'ab' })
+  const { code, ran, lines } = await running
+  expect([code, ran, lines.at(-2)]).toEqual([129, 'ab', '1 passed, 0 failed, 0 skipped'])
   expect(await run()).toMatchObject({ code: 0, ran: 'bc' })
 })
 

@@ -88,13 +88,13 @@ export async function runReleaseTier(run: ReleaseRun): Promise<number> {
     scheduler.close()
     for (const signal of SIGNALS) process.off(signal, interrupt)
   }
+  const totals = formatSummary([results], run.failedSteps, store.unstored)
   if (interruption.signal.aborted) {
-    for (const line of store.unstored) print(`not stored: ${line}`)
-    for (const failure of results.failures) print(`failed: ${failure}`)
+    print(totals)
     print('Interrupted. The same command, without --all, runs the steps that have not passed.')
     return 128 + constants.signals[interruption.signal.reason as NodeJS.Signals]
   }
-  for (const line of [...summary, formatSummary([results], run.failedSteps, store.unstored)]) print(line)
+  for (const line of [...summary, totals]) print(line)
   return run.failedSteps.length + results.failures.length > 0 ? 1 : 0
 }
 
