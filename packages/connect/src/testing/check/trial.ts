@@ -48,14 +48,15 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
   readonly timeoutMs: number
   readonly isExactlyOnce: boolean
   readonly platform = defaultPlatform()
-  /** How many calls of the connector have ended, and how many of them with an error. */
-  callCount = 0
+  /** How many calls of the connector have ended with an error. */
   errorCount = 0
   lastError: Problem | undefined
   /** A mistake that the worker does not notice. */
   problem: Problem | undefined
   client!: Client
   worker!: RunningWorker
+  /** How many calls of the connector have ended. */
+  #callCount = 0
   readonly #guard: <T>(work: () => T) => T
   readonly #calls = new Set<RunningCall>()
   readonly #crashes: ((error: unknown) => void)[] = []
@@ -157,7 +158,7 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
       throw cause
     } finally {
       this.#calls.delete(call)
-      this.callCount += 1
+      this.#callCount += 1
     }
   }
 
@@ -216,9 +217,9 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
     { timeoutMs = this.timeoutMs, needsCalls = true } = {},
   ): Promise<boolean> {
     const { clock } = this.platform
-    const enough = this.callCount + CALLS_MIN
+    const enough = this.#callCount + CALLS_MIN
     for (const endMs = clock.monotonicMs() + timeoutMs; ; await clock.sleep(LOOK_MS)) {
-      const isLate = clock.monotonicMs() > endMs + (needsCalls && this.callCount < enough ? WORKER_ALLOWANCE_MS : 0)
+      const isLate = clock.monotonicMs() > endMs + (needsCalls && this.#callCount < enough ? WORKER_ALLOWANCE_MS : 0)
       this.#throwIfFailed()
       if (await holds()) return true
       if (isLate) return false
