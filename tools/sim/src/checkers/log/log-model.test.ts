@@ -19,7 +19,9 @@ it.each([
     model.reject([failed], true)
     model.acknowledge([next], { baseOffset: nextOffset, stampMs: -1 })
     model.beginRecovery()
+    model.logStart = startOffset
     model.endRecovery(nextOffset + 1, true)
     expect(model.mayHaveUnreadTransactionBelow(startOffset)).toBe(isPossible)
+    expect([...model.forgetful]).toEqual(isPossible ? [7] : [])
   },
 )

@@ -256,9 +256,13 @@ export class LogModel {
     this.#cut(end)
   }
 
-  /** Ends recovery after the whole log has been read. */
+  /** Ends recovery after the whole log has been read, and `logStart` has been set. */
   endRecovery(end: number, wasSettled: boolean): void {
     this.#unread.push(...this.pending)
+    // The log still knows the producer of a batch that was deleted before the model could read it.
+    for (const batch of this.pending) {
+      if (batch.producerId >= 0 && this.#fitsBelow(batch, this.logStart)) this.forgetful.add(batch.producerId)
+    }
     this.pending = []
     noteSituation(
       'power-loss-after-interrupted-truncation',
@@ -271,10 +275,14 @@ export class LogModel {
 
   /** Whether a transactional append with an unknown outcome fits into offsets that were deleted before any read. */
   mayHaveUnreadTransactionBelow(startOffset: number): boolean {
-    return [...this.pending, ...this.doubtful, ...this.#unread].some((batch) => {
-      const offset = (this.batches.findLast(({ number }) => number < batch.number)?.lastOffset ?? -1) + 1
-      return batch.isTransactional && !isControl(batch) && offset < startOffset && this.at(offset) === undefined
-    })
+    return [...this.pending, ...this.doubtful, ...this.#unread].some(
+      (batch) => batch.isTransactional && !isControl(batch) && this.#fitsBelow(batch, startOffset),
+    )
+  }
+
+  #fitsBelow(batch: ModelBatch, startOffset: number): boolean {
+    const offset = (this.batches.findLast(({ number }) => number < batch.number)?.lastOffset ?? -1) + 1
+    return offset < startOffset && this.at(offset) === undefined
   }
 
   /** Records a truncation to the offset. */

@@ -181,8 +181,8 @@ export class StorageLives {
     model.demandEnd(logEndOffset, { mayLose: this.#hasCrashed, lostFrom })
     // Retention may interrupt the read, and the model must see every append that was in flight.
     while ((await readLog(model, log, { random: this.#random, isQuiet: true })) === undefined);
-    model.endRecovery(logEndOffset, this.#hasCrashed)
     model.logStart = log.logStartOffset
+    model.endRecovery(logEndOffset, this.#hasCrashed)
     if (logStartOffset === logEndOffset) model.forgetAll()
     if (this.#hasCrashed) model.synced(logEndOffset)
     model.leaderEpoch = Math.max(model.leaderEpoch, log.leaderEpoch)
