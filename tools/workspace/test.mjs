@@ -5,6 +5,7 @@
  * With other arguments, `npm test` builds the CLI and passes them to vitest.
  */
 import { dirname, join } from 'node:path'
+import { discardStaleOutput } from './stale-output.mjs'
 import * as workspace from './workspace.mjs'
 
 const { bin, bundleProgram, install, memberFiles, requireNode, run, runQuietly, showProgress } = workspace
@@ -44,6 +45,10 @@ const { readOptions } = await import(`data:text/javascript,${encodeURIComponent(
 const options = readOptions(args)
 if (typeof options === 'number') process.exit(options)
 
+const members = memberFiles('package.json').map(dirname)
+const checkedMs = Number(workspace.readStamp('stale-output') ?? 0)
+for (const member of members) discardStaleOutput(join(workspace.root, member), checkedMs)
+workspace.writeStamp('stale-output', String(installedMs))
 // Further checkers would each resolve the same types again. tsc already builds several packages at once.
 const compiling = runQuietly(bin('tsc'), ['-b', '--checkers', '1'])
 await bundleProgram()
@@ -51,7 +56,6 @@ const typesCode = await showProgress('Compiling the workspace', () => compiling)
 console.log(`${typesCode === 0 ? 'ok' : 'FAILED'}  types`)
 // tsc writes its output even if there are type errors, so one run reports all problems.
 const { main } = await import('./dist/tiers/main.js')
-const members = memberFiles('package.json').map(dirname)
 process.exitCode = await main(options, {
   ...workspace,
   members,

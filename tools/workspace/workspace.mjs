@@ -245,12 +245,12 @@ function hashOf(entries) {
   return hash.digest('hex')
 }
 
-function readStamp(name) {
+export function readStamp(name) {
   const file = join(stateFolder, `${name}.stamp`)
   return existsSync(file) ? readFileSync(file, 'utf8') : undefined
 }
 
-function writeStamp(name, stamp) {
+export function writeStamp(name, stamp) {
   mkdirSync(stateFolder, { recursive: true })
   writeFileSync(join(stateFolder, `${name}.stamp`), stamp)
 }

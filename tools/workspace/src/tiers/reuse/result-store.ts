@@ -31,7 +31,7 @@ export interface Pass {
 
 /** The files that decide how every test is installed, built and run. */
 const COMMON_FILES =
-  /^([^/]*(?<!\.md)|tools\/workspace\/(test\.mjs|workspace\.mjs|trace-inputs\.cjs|src\/(compare-bytes|allow-thread-listeners)\.ts|src\/tiers\/(?!release-suites|.*\.test\.ts).*)|tools\/rig\/(bin\/.*|src\/node-flags\.ts)|(apps|packages)\/[^/]+\/(build|bundle)\.mjs)$/
+  /^([^/]*(?<!\.md)|tools\/workspace\/((test|workspace|stale-output)\.mjs|trace-inputs\.cjs|src\/(compare-bytes|allow-thread-listeners)\.ts|src\/tiers\/(?!release-suites|.*\.test\.ts).*)|tools\/rig\/(bin\/.*|src\/node-flags\.ts)|(apps|packages)\/[^/]+\/(build|bundle)\.mjs)$/
 /** The variables that change what tests do. */
 const VARIABLES =
   /^(OTTLA_(?!(TEST_(BUILT|OUTSIDE|ALL|STORE)|(MYSQL|POSTGRES)_VERSION)$)|KAFKA_|NODE_|JAVA_|KRB5|UV_|UPDATE_|LC_)|_SEEDS$|^(CI|TZ|LANG)$/

@@ -1,0 +1,34 @@
+/** `tsc -b` keeps the output of a deleted source, and overlooks a source that an older file has replaced. Tests would run that output. */
+import { existsSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+
+/** An editor that saves through a temporary file renames it within this time. */
+const SAVE_MS = 1000
+
+/** Removes such output from a package, so that the next build repairs it. `checkedMs` is the time of the last check. */
+export function discardStaleOutput(folder, checkedMs) {
+  const [sources, outputs] = [join(folder, 'src'), join(folder, 'dist')]
+  if (!existsSync(sources) || !existsSync(outputs)) return
+  const list = (path) => readdirSync(path, { recursive: true }).map((name) => join(path, name))
+  const orphans = list(outputs).filter(
+    (file) => file.endsWith('.d.ts') && hasLostSource(file.slice(0, -'.d.ts'.length)),
+  )
+  // Moving or copying can keep the modification time, but not the time of the last change.
+  const wasReplaced = (path) => {
+    const status = statSync(path, { throwIfNoEntry: false })
+    return status !== undefined && status.ctimeMs > checkedMs && status.ctimeMs - status.mtimeMs > SAVE_MS
+  }
+  if (orphans.length > 0 || [sources, ...list(sources)].some(wasReplaced)) {
+    rmSync(join(outputs, '.tsbuildinfo'), { force: true })
+  }
+  for (const file of orphans) {
+    for (const ending of ['.js', '.js.map', '.d.ts']) rmSync(file.replace(/\.d\.ts$/, ending), { force: true })
+  }
+
+  /** Bundles are in the same directory. Only tsc writes declarations beside a map that has one source. */
+  function hasLostSource(stem) {
+    if (existsSync(`${sources}${stem.slice(outputs.length)}.ts`) || !existsSync(`${stem}.js.map`)) return false
+    const map = JSON.parse(readFileSync(`${stem}.js.map`, 'utf8'))
+    return map.sources.length === 1 && !existsSync(join(dirname(stem), map.sources[0]))
+  }
+}
