@@ -113,7 +113,7 @@ describe('with a full store', () => {
     const first = createClone(ways)
     await first.run()
     const { clone, run } = createClone(ways, first.clone.storeFolder)
-    clone.write({ 'docs/page.md': 'new', 'apps/cli/src/two.js': "export default 'very good'" })
+    clone.write({ 'docs/page.md': 'new', 'notes.txt': 'new', 'apps/cli/src/two.js': "export default 'very good'" })
     expect(await run()).toEqual([expect.stringMatching(/^4 reused/), '1 passed, 0 failed, 0 skipped'])
   })
 

@@ -29,9 +29,9 @@ export interface Pass {
   readonly seeds?: readonly string[]
 }
 
-/** The files that decide how every test is installed, built and run. */
+/** The files that decide how every test is installed, built and run. Any file in the root may be a setting, except a note. */
 const COMMON_FILES =
-  /^([^/]*(?<!\.md)|tools\/workspace\/((test|workspace|stale-output)\.mjs|trace-inputs\.cjs|src\/(compare-bytes|allow-thread-listeners)\.ts|src\/tiers\/(?!release-suites|.*\.test\.ts).*)|tools\/rig\/(bin\/.*|src\/node-flags\.ts)|(apps|packages)\/[^/]+\/(build|bundle)\.mjs)$/
+  /^([^/]*(?<!\.(md|txt|log|diff|patch))|tools\/workspace\/((test|workspace|stale-output)\.mjs|trace-inputs\.cjs|src\/(compare-bytes|allow-thread-listeners)\.ts|src\/tiers\/(?!release-suites|.*\.test\.ts).*)|tools\/rig\/(bin\/.*|src\/node-flags\.ts)|(apps|packages)\/[^/]+\/(build|bundle)\.mjs)$/
 /** The variables that change what tests do. */
 const VARIABLES =
   /^(OTTLA_(?!(TEST_(BUILT|OUTSIDE|ALL|STORE)|(MYSQL|POSTGRES)_VERSION)$)|KAFKA_|NODE_|JAVA_|KRB5|UV_|UPDATE_|LC_)|_SEEDS$|^(CI|TZ|LANG)$/
