@@ -52,6 +52,20 @@ it('neither runs nor counts a long test in a short run', async () => {
   expect((await summarize(files, { suites: ['sim'] })).at(-1)).toBe('2 passed, 2 failed, 0 skipped')
 })
 
+it('shares passes between short and whole runs, unless a long test has not run', async () => {
+  using clone = new TemporaryClone({
+    ...oneFile(`${fileTag('sim')}it('quick', () => {})`),
+    'packages/a/src/b.test.ts': `${fileTag('sim')}it('quick', () => {}); describe('seeds', { tags: 'long' }, () => it('all', () => {}))`,
+  })
+  const run = async (omitsLong: boolean) => (await clone.runTests({ suites: ['sim'], omitsLong })).at(-1)
+  expect([await run(true), await run(false)]).toEqual(Array(2).fill('2 passed, 0 failed, 0 skipped'))
+  clone.write({ 'pnpm-lock.yaml': 'new' })
+  expect([await run(false), await run(true)]).toEqual([
+    '3 passed, 0 failed, 0 skipped',
+    '0 passed, 0 failed, 0 skipped',
+  ])
+})
+
 it('fails on a log line or a warning, unless Node announces a deprecation', async () => {
   const write = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
   onTestFinished(() => write.mockRestore())

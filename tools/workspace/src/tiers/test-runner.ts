@@ -44,6 +44,9 @@ interface TestFile extends Step {
   /** The packages or suites that have tests in this file. */
   readonly groups: readonly string[]
   readonly specification: TestSpecification
+  /** The step of a run that omits no long tests. A short run counts for it too, if the file has none. */
+  readonly whole: Step
+  hasLongTests?: boolean
   startedMs?: number
   worker?: TracedWorker
   results?: Results
@@ -62,10 +65,13 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
   const workers: TracedWorker[] = []
   /** The workers in which something has failed outside a test. Any of their files may be the cause. */
   const suspects = new Set<TracedWorker>()
+  const forget = (file: TestFile) => {
+    for (const step of [file, file.whole]) store.forget(step)
+  }
   const suspect = (some: readonly TracedWorker[]) => {
     for (const worker of some) {
       suspects.add(worker)
-      for (const name of worker.files) store.forget(files.get(name)!)
+      for (const name of worker.files) forget(files.get(name)!)
     }
   }
 
@@ -81,12 +87,13 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     const ofTest = new Results()
     ofTest.addFailure(`${test.module.relativeModuleId} > ${test.fullName}`, result.errors[0])
     showFailures(ofTest)
-    store.forget(files.get(test.module.relativeModuleId)!)
+    forget(files.get(test.module.relativeModuleId)!)
   }
   const onTestModuleEnd = (module: TestModule) => {
     const file = files.get(module.relativeModuleId)!
     unfinished.delete(file)
     file.results = new Results()
+    file.hasLongTests = [...module.children.allTests()].some(({ tags }) => tags.includes(LONG.name))
     for (const group of file.groups) {
       const tests = [...module.children.allTests()].filter(({ tags }) => findGroup(run, file.name, tags) === group)
       const ofGroup = new Results()
@@ -97,7 +104,7 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       if (![...unfinished].some(({ groups }) => groups.includes(group)))
         print(formatOutcome(group, results.get(group)!))
     }
-    if (!file.results.isRepeatable) store.forget(file)
+    if (!file.results.isRepeatable) forget(file)
   }
   const onUnhandledError = (error: { message?: string; VITEST_TEST_PATH?: string }) => {
     const file = files.get(toName(root, error.VITEST_TEST_PATH ?? root))
@@ -123,7 +130,7 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       store.writeSeconds(file, (performance.now() - file.startedMs!) / 1000)
       if (!file.results?.isRepeatable || suspects.has(file.worker!)) return
       const outside = file.groups.includes('outside') && run.outside !== undefined ? [`outside ${run.outside}`] : []
-      store.add(file, { inputs: [...inputs, ...outside], count: file.results.passed })
+      store.add(file.hasLongTests ? file : file.whole, { inputs: [...inputs, ...outside], count: file.results.passed })
     },
   }
   const createPoolWorker = (options: PoolOptions) => {
@@ -166,7 +173,7 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       throw new Error("Remove `pool` from vitest's settings, because the runner has its own.")
     await vitest.standalone()
     for (const file of await listFiles(run, vitest, [...results.keys()])) {
-      const pass = run.reuses ? store.find(file) : undefined
+      const pass = run.reuses ? (store.find(file) ?? store.find(file.whole)) : undefined
       if (pass === undefined) unfinished.add(file)
       else results.get(file.groups[0]!)!.reused += pass.count
       files.set(file.name, file)
@@ -178,7 +185,7 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     for (const error of unhandledErrors) others.addFailure('an unhandled error', error as Error)
     for (const file of unfinished) {
       others.failures.push(`${file.name}: did not finish`)
-      store.forget(file)
+      forget(file)
     }
     for (const line of printed.match(STRAY_LINE) ?? []) others.addFailure('a test printed', { message: line })
     return others.failures.length > 0 ? results.set('outside of tests', others) : results
@@ -216,7 +223,13 @@ async function listFiles(run: TestRun, vitest: Vitest, allGroups: readonly strin
     const step = { name, variant: testTagsFilter.join() }
     const seconds = run.store.readSeconds(step) ?? SECONDS_OF_LONG_FILES[name] ?? 0
     const specification = project.createSpecification(moduleId, { testTagsFilter })
-    files.push({ ...step, groups, specification, seconds: seconds < LONG_FILE_SECONDS ? 0 : seconds })
+    files.push({
+      ...step,
+      whole: { name, variant: filter },
+      groups,
+      specification,
+      seconds: seconds < LONG_FILE_SECONDS ? 0 : seconds,
+    })
   }
   const rank = ({ groups }: TestFile) => allGroups.indexOf(groups[0]!)
   return files.sort((a, b) => b.seconds - a.seconds || rank(a) - rank(b) || a.name.localeCompare(b.name))
