@@ -28,11 +28,13 @@ export function runMarkOf({ marks }: CodeBlock): (typeof RUN_MARKS)[number] | un
   return RUN_MARKS.find((mark) => marks.has(mark))
 }
 
-/** Returns the blocks of all pages. A block with the mark `output` is part of the block before it. */
-export function readCodeBlocks(root: string): CodeBlock[] {
+/** Returns the blocks of all pages, or reads only the wanted ones. A block with the mark `output` is part of the block before it. */
+export function readCodeBlocks(root: string, isWanted: (page: string) => boolean = () => true): CodeBlock[] {
   const atRoot = readdirSync(root).filter((name) => name.endsWith('.md'))
   const nested = ['docs', 'packages', 'apps', 'tools', 'examples', 'deploy'].flatMap((path) => listPages(root, path))
-  return [...atRoot, ...nested].flatMap((page) => parseCodeBlocks(page, readFileSync(join(root, page), 'utf8')))
+  return [...atRoot, ...nested]
+    .filter(isWanted)
+    .flatMap((page) => parseCodeBlocks(page, readFileSync(join(root, page), 'utf8')))
 }
 
 function listPages(root: string, folder: string): string[] {

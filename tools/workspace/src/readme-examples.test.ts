@@ -1,23 +1,23 @@
 // @module-tag manual
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import * as zlib from 'node:zlib'
-import { adopt, ottla, runProgram, workspaceFolder } from '@ottla/rig'
+import { adopt, workspaceFolder } from '@ottla/rig'
 import { parseCodeBlocks, readCodeBlocks, runMarkOf } from '@ottla/rig/code-blocks'
 import { startBroker } from '@ottla/testing'
 import { build } from 'esbuild'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CLIENT_PAGES, PageReader } from './page-reader.ts'
-import { buildLibraries, ReaderProject } from './reader-project.ts'
-import { canFollowTablesPage, followTablesPage, TABLES_PAGE } from './tables-page.ts'
+import { PAGE_TIMEOUT_MS, prepareReaders } from './pages/page-tests.ts'
+import { ReaderProject } from './reader-project.ts'
 
 const root = workspaceFolder()
 const timeout = '2m'
 
-const allBlocks = readCodeBlocks(root)
+const allBlocks = readCodeBlocks(root, (page) => CLIENT_PAGES.includes(page))
 const clientBlocks = CLIENT_PAGES.flatMap((page) =>
   allBlocks.filter((block) => block.page === page && block.language === 'ts' && runMarkOf(block)),
 )
@@ -148,41 +148,8 @@ describe("the examples of the client's guide and READMEs, bundled and without no
   })
 })
 
-// A page starts dozens of processes, so it gets more time than other tests. Each block has its own limit.
-describe('a reader who follows a page', { timeout: 900_000 }, () => {
-  const blocks = allBlocks.filter(
-    (block) => (runMarkOf(block) || block.marks.has('file')) && !clientBlocks.includes(block),
-  )
-  const pages = [...new Set(blocks.filter(runMarkOf).map(({ page }) => page))]
-  const TUTORIAL = 'docs/start/tutorial.md'
-
-  beforeAll(async () => {
-    await ottla().prepare({ folder: '', ports: [], settings: {} })
-    await buildLibraries()
-  })
-
-  test.for(pages)('gets the output that %s shows', async (page, { skip }) => {
-    let steps = blocks.filter((block) => block.page === page)
-    const missing = []
-    for (const program of ['kcat', 'curl']) {
-      const others = steps.filter(({ code }) => !code.includes(`${program} `))
-      if (others.length === steps.length || (await runProgram('sh', ['-c', `command -v ${program}`])).code === 0)
-        continue
-      missing.push(program)
-      steps = others
-    }
-    await using project = await ReaderProject.create()
-    skip(page === TABLES_PAGE && !canFollowTablesPage(), 'it needs PostgreSQL, PyIceberg and DuckDB')
-    await (page === TABLES_PAGE ? followTablesPage(project, steps) : new PageReader(project).follow(steps))
-
-    // The example has no source file that the tutorial leaves out, and its generated types are current.
-    if (page === TUTORIAL) {
-      const read = (folder: string) =>
-        readdirSync(folder).map((name) => [name, project.relocate(readFileSync(join(folder, name), 'utf8'))])
-      expect(read(join(project.folder, 'src'))).toEqual(read(join(root, 'examples/tutorial/src')))
-    }
-    skip(missing.length > 0, `the blocks that need ${missing.join(' or ')} did not run, because it is not installed`)
-  })
+describe('a reader', { timeout: PAGE_TIMEOUT_MS }, () => {
+  beforeAll(prepareReaders)
 
   test('can start the finished tutorial, stop it with Ctrl-C and start it again', async () => {
     await using project = await ReaderProject.create()

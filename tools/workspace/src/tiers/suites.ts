@@ -30,7 +30,7 @@ export const suites: readonly Suite[] = [
 /** Rough times of the longest files, by which they start first on a machine that has not measured them yet. */
 export const SECONDS_OF_LONG_FILES: Readonly<Record<string, number>> = {
   'tools/workspace/src/apps.test.ts': 60,
-  'tools/workspace/src/readme-examples.test.ts': 600,
+  ...Object.fromEntries([1, 2, 3, 4].map((part) => [`tools/workspace/src/pages/part-${part}.test.ts`, 150])),
   'tools/conformance/src/clients.test.ts': 500,
   'tools/conformance/src/recordings.test.ts': 300,
   'tools/conformance/src/debezium/replay-task.test.ts': 300,
