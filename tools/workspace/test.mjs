@@ -19,6 +19,8 @@ process.env.NX_DAEMON = 'false'
 process.env.GOGC ??= '400'
 // A run inside another run checks the builds itself.
 delete process.env.OTTLA_TEST_BUILT
+// `npm run` passes this repository's setting on, but the projects that tests install must have npm's default, as a user's has.
+delete process.env.npm_config_engine_strict
 
 const args = process.argv.slice(2)
 if (['--help', '-h'].includes(args[0])) {

@@ -34,16 +34,14 @@ async function pack(filter: string, folder: string): Promise<string[]> {
 /** Installs packages into a project with add.mjs. */
 export async function addFromClone(cwd: string, names: readonly string[], env: NodeJS.ProcessEnv = {}): Promise<void> {
   const args = [join(workspaceFolder(), 'tools/workspace/add.mjs'), ...names]
-  const options = { cwd, env: { ...process.env, npm_config_engine_strict: 'false', ...env }, timeoutMs: 900_000 }
+  const options = { cwd, env: { ...process.env, ...env }, timeoutMs: 900_000 }
   const { code, stdout, stderr } = await runProgram(process.execPath, args, options)
   if (code !== 0) throw new Error(`add.mjs failed: ${lastLines(`${stdout}${stderr}`, 20)}`)
 }
 
 /** Installs packages into `folder` with npm, as a user would. Throws `RegistryUnreachable` on network errors. */
 export async function npmInstall(folder: string, packages: readonly string[]): Promise<void> {
-  const quiet = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--fetch-retries=1']
-  // `npm test` passes this repository's `engine-strict` on in the environment, but a user's project has npm's default.
-  const flags = [...quiet, '--engine-strict=false']
+  const flags = ['--no-audit', '--no-fund', '--loglevel=error', '--prefer-offline', '--fetch-retries=1']
   const { code, stderr } = await runProgram('npm', ['install', '--prefix', folder, ...flags, ...packages], {
     cwd: folder,
     timeoutMs: 300_000,
