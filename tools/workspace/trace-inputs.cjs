@@ -14,10 +14,10 @@ const { isMainThread } = require('node:worker_threads')
 /** Programs that cannot be traced, but read only those files of the workspace that their arguments or variables name. */
 const READS_ARGUMENTS = new RegExp(
   `^(${[
-    'java|javac|jar|keytool|mvn|python[\\d.]*|pip[\\d.]*|go|cargo|kcat|openssl|chromium|pngquant',
-    'postgres|initdb|pg_\\w+|psql|mysql\\w*|mariadb[\\w-]*|mongod|redis-(server|cli)|minio|mosquitto\\w*',
+    'java|javac|jar|keytool|mvn|python[\\d.]*|pip[\\d.]*|go|cargo|micromamba|kcat|openssl|chromium|pngquant',
+    'postgres|initdb|pg_\\w+|psql|mysql\\w*|mariadb[\\w-]*|mongo[ds]|opensearch|redis-(server|cli)|minio|mosquitto\\w*',
     'krb5kdc|kdb5_util|kadmin\\.local|kinit|helm|docker-compose|kubernetes-validate|promtool|systemd-analyze',
-    'tar|unzip|cp|dd|diff|chown|mkfifo|touch|truncate|stat|sync|ps|id|getconf|ldd|sleep|true|cat|mount|umount|nft|tc|prlimit',
+    'tar|unzip|cp|dd|diff|find|chown|mkfifo|touch|truncate|stat|sync|ps|id|getconf|ldd|sleep|true|cat|mount|umount|nft|tc|prlimit',
   ].join('|')})$`,
 )
 /** These run the program that their arguments name. */

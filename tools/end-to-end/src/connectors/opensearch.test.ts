@@ -10,14 +10,9 @@ test("the search sink's own tests pass on OpenSearch", { timeout }, async () => 
   const { url, stop } = await startOpenSearch()
   onTestFinished(stop)
   const root = workspaceFolder()
-  const vitest = [
-    join(root, 'node_modules/.bin/vitest'),
-    'run',
-    '--root',
-    root,
-    'packages/connectors/src/elasticsearch',
-  ]
-  const { code, stdout, stderr } = await runProgram('env', [`OTTLA_TEST_OPENSEARCH_URL=${url}`, ...vitest], {
+  const args = ['run', '--root', root, 'packages/connectors/src/elasticsearch']
+  const { code, stdout, stderr } = await runProgram(join(root, 'node_modules/.bin/vitest'), args, {
+    env: { ...process.env, OTTLA_TEST_OPENSEARCH_URL: url },
     timeoutMs: timeout,
   })
   expect(code, stderr).toBe(0)
