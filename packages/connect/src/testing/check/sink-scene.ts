@@ -53,7 +53,7 @@ export class SinkScene {
   /** The offset after the last record that `put` has accepted, by partition. */
   readonly #accepted = PARTITIONS.map(() => 0)
   readonly #contexts = new Map<number, SinkContext>()
-  /** How often each task has been given a batch, empty or not, since the last request for a commit. */
+  /** How often each task has accepted a batch, empty or not, since the last request for a commit. */
   readonly #putCounts = new Map<number, number>()
   #lastId = 0
 
@@ -170,13 +170,13 @@ export class SinkScene {
     return committed
   }
 
-  /** Waits until each task has had a whole call of `put`, empty or not, since the start or the last request for a commit. */
+  /** Waits until each task has had a whole call of `put` without an error, empty or not, since the start or the last request for a commit. */
   async outlastPut(): Promise<void> {
-    await this.trial.becomes(() =>
-      [...this.#contexts].every(
-        ([taskId, context]) => context.assignment().length === 0 || (this.#putCounts.get(taskId) ?? 0) >= 2,
-      ),
-    )
+    await this.trial.becomes(() => {
+      const assigned = [...this.#contexts].filter(([, context]) => context.assignment().length > 0)
+      // A task that has failed may lose its partitions before its status, which goes through a topic, shows the failure.
+      return assigned.length > 0 && assigned.every(([taskId]) => (this.#putCounts.get(taskId) ?? 0) >= 2)
+    })
   }
 
   async #readCommitted(): Promise<number[]> {
@@ -207,9 +207,8 @@ export class SinkScene {
             ({ originalPartition, originalOffset }) => [originalPartition, originalOffset + 1] as const,
           )
           context.timeout(PACE_MS)
+          if (records.length > 0 || !this.skipsEmptyPuts) await task.put(records, call)
           this.#putCounts.set(context.taskId, (this.#putCounts.get(context.taskId) ?? 0) + 1)
-          if (records.length === 0 && this.skipsEmptyPuts) return
-          await task.put(records, call)
           for (const [partition, end] of ends) this.#accepted[partition] = end
         }
         return { ...task, put }
