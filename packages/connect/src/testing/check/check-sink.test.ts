@@ -4,11 +4,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { DataError, RetriableError } from '@ottla/connect-data'
-import { expect, test, vi } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { fileStreamSink } from '../../connectors/file-stream.ts'
 import type { SinkTask } from '../../define/connector.ts'
 import { defineSink } from '../../define/define.ts'
 import type { SinkRecord } from '../../record.ts'
+import { StatusStore } from '../../storage/status-store.ts'
 import { checkSink, type SinkScenario } from './check-sink.ts'
 
 vi.setConfig({ testTimeout: 120_000 })
@@ -144,6 +145,18 @@ const mistakes: readonly [SinkScenario, string, (store: Store) => SinkTask, obje
     { timeoutMs: 100 },
   ],
 ]
+
+test('finds a failure whose status has not reached the status topic', async () => {
+  const { put } = StatusStore.prototype
+  const spy = vi.spyOn(StatusStore.prototype, 'put').mockImplementation(function (job, status) {
+    if (status?.state !== 'FAILED') put.call(this, job, status)
+  })
+  onTestFinished(() => spy.mockRestore())
+  const { problems } = await check(() => ({ put: () => fail(new TypeError('no table')) }), 'start and stop', {
+    timeoutMs: 1000,
+  })
+  expect(problems).toEqual([expect.stringContaining('put threw TypeError: no table')])
+})
 
 test.each(mistakes)('%s finds: %s', async (scenario, problem, start, more) => {
   expect((await check(start, scenario, more)).problems).toEqual([expect.stringContaining(problem)])

@@ -174,7 +174,7 @@ export class SinkScene {
   async outlastPut(): Promise<void> {
     await this.trial.becomes(() => {
       const assigned = [...this.#contexts].filter(([, context]) => context.assignment().length > 0)
-      // A task that has failed may lose its partitions before its status, which goes through a topic, shows the failure.
+      // A task that is failing may lose its partitions before the worker has noted the failure.
       return assigned.length > 0 && assigned.every(([taskId]) => (this.#putCounts.get(taskId) ?? 0) >= 2)
     })
   }

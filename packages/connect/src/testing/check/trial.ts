@@ -253,9 +253,10 @@ export class Trial<Plugin extends ConnectorPlugin = ConnectorPlugin, System exte
       if (name !== 'poll' && name !== 'ping' && this.platform.clock.monotonicMs() - sinceMs > this.timeoutMs)
         throw new Problem(`${name} did not return within ${this.timeoutMs} ms`)
     }
-    const status = this.#isRunning ? this.worker.herder.status(this.name) : undefined
-    const { trace } = [status?.connector, ...(status?.tasks ?? [])].find((one) => one?.state === 'FAILED') ?? {}
-    if (trace === undefined) return
+    // The published status goes through a topic, so it may arrive after the connector was stopped.
+    const runs = this.#isRunning ? [...this.worker.herder.supervisor.runs.values()] : []
+    const trace = runs.find(({ state }) => state === 'FAILED')?.trace
+    if (typeof trace !== 'string') return
     if (this.lastError !== undefined && trace.includes(messageOf(this.lastError.cause))) throw this.lastError
     throw new Problem(`the task failed: ${trace.split('\n', 1)[0]}`)
   }
