@@ -173,7 +173,7 @@ function demandProducers(model: LogModel, log: PartitionLog, expiredMs: number):
   const entries = new Map(log.producers().map((entry) => [entry.producerId, entry]))
   for (const producerId of new Set(model.batches.map((batch) => batch.producerId))) {
     const known = producerId < 0 ? undefined : producerIn(model.batches, producerId)
-    if (known === undefined || model.forgetful.has(producerId)) continue
+    if (known === undefined || !model.isPredictable(producerId)) continue
     const last = known.last as KnownBatch
     if (last.lastOffset < log.logStartOffset || idleSinceMs(model, last) <= expiredMs) continue
     const entry = entries.get(producerId)

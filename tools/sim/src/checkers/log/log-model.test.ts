@@ -22,6 +22,6 @@ it.each([
     model.logStart = startOffset
     model.endRecovery(nextOffset + 1, true)
     expect(model.mayHaveUnreadTransactionBelow(startOffset)).toBe(isPossible)
-    expect([...model.forgetful]).toEqual(isPossible ? [7] : [])
+    expect([model.isPredictable(7), model.forgetful.size]).toEqual([!isPossible, 0])
   },
 )

@@ -116,6 +116,8 @@ export class LogModel {
   state: 'creating' | 'there' | 'deleting' = 'creating'
   /** Producers whose state in the log the model cannot predict. */
   readonly forgetful = new Set<number>()
+  /** Producers of whom the log may know a batch that the model has never read. It must still reject their duplicates. */
+  readonly withUnreadBatch = new Set<number>()
   /** The number of the first batch that was sent after the last restart. */
   firstOfLife = 0
   /** The number of the first batch that was sent after the last truncation, which also reloads the producers. */
@@ -134,6 +136,10 @@ export class LogModel {
 
   get name(): string {
     return `${this.topic}-${this.partition}`
+  }
+
+  isPredictable(producerId: number): boolean {
+    return !this.forgetful.has(producerId) && !this.withUnreadBatch.has(producerId)
   }
 
   takeNumber(): number {
@@ -261,7 +267,7 @@ export class LogModel {
     this.#unread.push(...this.pending)
     // The log still knows the producer of a batch that was deleted before the model could read it.
     for (const batch of this.pending) {
-      if (batch.producerId >= 0 && this.#fitsBelow(batch, this.logStart)) this.forgetful.add(batch.producerId)
+      if (batch.producerId >= 0 && this.#fitsBelow(batch, this.logStart)) this.withUnreadBatch.add(batch.producerId)
     }
     this.pending = []
     noteSituation(

@@ -132,15 +132,15 @@ export class LogWrites {
     const isDoubtful = model.pending.some(({ producerId, isExpected }) => {
       return producerId === batch.producerId && isExpected === undefined
     })
-    const isSure =
+    const remembers =
       !this.#mayHaveExpired(model, known) &&
       !isDataGone &&
       !isGone &&
       !isBehindStart &&
       !isDoubtful &&
-      run.troubles.size === 0 &&
-      !model.forgetful.has(batch.producerId)
-    if (!isSure) model.forgetful.add(batch.producerId)
+      run.troubles.size === 0
+    if (!remembers) model.forgetful.add(batch.producerId)
+    const isSure = model.isPredictable(batch.producerId)
     const since = (surelyKnownFrom: number) => verdictsFor(known, batch, { isSure, surelyKnownFrom })
     const verdicts = since(Math.max(model.firstOfLife, model.firstAfterCut))
     noteSituation('duplicate-from-before-truncation', verdicts.size > since(model.firstOfLife).size)
@@ -207,7 +207,7 @@ export class LogWrites {
     if (result.errorName !== 'NONE') {
       model.reject([batch], false)
       const isTooSmall = Math.min(model.config.maxMessageBytes, model.config.segmentSizeBytes) < made.bytes.length
-      demand(isTooSmall || run.troubles.size > 0 || model.forgetful.has(batch.producerId), () => {
+      demand(isTooSmall || run.troubles.size > 0 || !model.isPredictable(batch.producerId), () => {
         return `${model.name} rejected a marker: ${result.errorName} ${result.errorMessage}`
       })
       return
