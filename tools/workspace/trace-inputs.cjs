@@ -15,7 +15,7 @@ const { isMainThread } = require('node:worker_threads')
 const READS_ARGUMENTS = new RegExp(
   `^(${[
     'java|javac|jar|keytool|mvn|python[\\d.]*|pip[\\d.]*|go|cargo|micromamba|kcat|openssl|chromium|pngquant',
-    'postgres|initdb|pg_\\w+|psql|mysql\\w*|mariadb[\\w-]*|mongo[ds]|opensearch|redis-(server|cli)|minio|mosquitto\\w*',
+    'postgres|initdb|pg_\\w+|psql|mysql\\w*|mariadb[\\w-]*|mongo[ds]|redis-(server|cli)|minio|mosquitto\\w*',
     'krb5kdc|kdb5_util|kadmin\\.local|kinit|helm|docker-compose|kubernetes-validate|promtool|systemd-analyze',
     'tar|unzip|cp|dd|diff|find|chown|mkfifo|touch|truncate|stat|sync|ps|id|getconf|ldd|sleep|true|cat|mount|umount|nft|tc|prlimit',
   ].join('|')})$`,
@@ -122,6 +122,8 @@ module.exports = function traceInputs({ root, log, flag, isSharedWorker }) {
       if (/\bHEAD\b/.test(args.join(' '))) write('all')
       write('tags')
     } else if (is(READS_ALL)) write(isGit && !isInside(cwd) ? 'code' : 'all')
+    else if (is(/^find$/) && args.some((arg) => /^-(exec|ok)/.test(arg)))
+      write('unknown', 'it lets find start a program')
     else if (is(READS_ARGUMENTS)) {
       if (cwd !== root) note('tree', cwd)
     } else if (is(READS_CODE)) write('code')

@@ -203,6 +203,10 @@ describe('with a full store', () => {
 it.each([
   ['was retried', "it('a', ({ annotate }) => annotate('timed out', 'retry'))"],
   ['was skipped', "it('a', () => {}); it.skip('b', () => {})"],
+  [
+    'lets find start a program',
+    `${HEAD}it('a', () => void execFileSync('find', ['/dev/null', '-exec', 'uname', ';']))`,
+  ],
   ['starts an unknown program', `${HEAD}it('a', () => void execFileSync('uname'))`],
   ['left an unhandled error', "it('a', () => { Promise.reject(new Error('late')); return new Promise(setImmediate) })"],
   ['printed a log line', `${HEAD}it('a', () => void fs.writeSync(2, '{"level":"error"}\\n'))`],
