@@ -64,6 +64,7 @@ it('shares passes between short and whole runs, unless a long test has not run',
     '3 passed, 0 failed, 0 skipped',
     '0 passed, 0 failed, 0 skipped',
   ])
+  expect((await clone.runTests({ suites: ['sim'], omitsLong: true }))[0]).toMatch(/^2 reused/)
 })
 
 it('fails on a log line or a warning, unless Node announces a deprecation', async () => {

@@ -47,6 +47,7 @@ interface TestFile extends Step {
   /** The step of a run that omits no long tests. A short run counts for it too, if the file has none. */
   readonly whole: Step
   hasLongTests?: boolean
+  longCount?: number
   startedMs?: number
   worker?: TracedWorker
   results?: Results
@@ -93,7 +94,9 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     const file = files.get(module.relativeModuleId)!
     unfinished.delete(file)
     file.results = new Results()
-    file.hasLongTests = [...module.children.allTests()].some(({ tags }) => tags.includes(LONG.name))
+    const longTests = [...module.children.allTests()].filter(({ tags }) => tags.includes(LONG.name))
+    file.hasLongTests = longTests.length > 0
+    file.longCount = longTests.filter((test) => test.result().state === 'passed').length
     for (const group of file.groups) {
       const tests = [...module.children.allTests()].filter(({ tags }) => findGroup(run, file.name, tags) === group)
       const ofGroup = new Results()
@@ -130,7 +133,8 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
       store.writeSeconds(file, (performance.now() - file.startedMs!) / 1000)
       if (!file.results?.isRepeatable || suspects.has(file.worker!)) return
       const outside = file.groups.includes('outside') && run.outside !== undefined ? [`outside ${run.outside}`] : []
-      store.add(file.hasLongTests ? file : file.whole, { inputs: [...inputs, ...outside], count: file.results.passed })
+      const pass = { inputs: [...inputs, ...outside], count: file.results.passed }
+      store.add(file.hasLongTests ? file : file.whole, { ...pass, longCount: file.longCount })
     },
   }
   const createPoolWorker = (options: PoolOptions) => {
@@ -175,7 +179,7 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
     for (const file of await listFiles(run, vitest, [...results.keys()])) {
       const pass = run.reuses ? (store.find(file) ?? store.find(file.whole)) : undefined
       if (pass === undefined) unfinished.add(file)
-      else results.get(file.groups[0]!)!.reused += pass.count
+      else results.get(file.groups[0]!)!.reused += pass.count - ((run.omitsLong && pass.longCount) || 0)
       files.set(file.name, file)
     }
     if (unfinished.size === 0) return results

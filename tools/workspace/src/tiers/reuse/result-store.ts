@@ -25,6 +25,8 @@ export interface Pass {
   readonly inputs: readonly Input[]
   /** The number of tests, or 1 for a command. */
   readonly count: number
+  /** How many of these tests have the tag `long`. */
+  readonly longCount?: number | undefined
   /** The seeds that the step drew, as it printed them. */
   readonly seeds?: readonly string[]
 }
