@@ -3,10 +3,10 @@
  * so that an example can run.
  */
 import { join } from 'node:path'
-import { bin, bundleProgram, install, requireNode, run } from './workspace.mjs'
+import { bundleProgram, compile, install, requireNode } from './workspace.mjs'
 
 requireNode()
 await install()
 await bundleProgram()
 const libraries = ['client', ...process.argv.slice(2)].map((name) => join('packages', name))
-process.exitCode = await run(bin('tsc'), ['-b', ...libraries])
+process.exitCode = await compile(libraries)

@@ -18,7 +18,7 @@ import { build, transform } from 'esbuild'
 import { buildCachedLibrary } from './cached-library.mjs'
 import { buildFacade } from './kafkajs-facade.mjs'
 import { buildPrebundle, findPrebundle } from './prebundle.mjs'
-import { bin, root, run } from './workspace.mjs'
+import { compile, root } from './workspace.mjs'
 
 const folder = process.cwd()
 const dist = join(folder, 'dist')
@@ -46,7 +46,7 @@ const OWN_CHUNKS = {
   '@ottla/connect': ['define/define', 'define/tracking-sink', 'record', 'converters/detecting-converter'],
 }
 
-const typesCode = await run(bin('tsc'), ['-b', folder])
+const typesCode = await compile([folder])
 if (typesCode !== 0) process.exit(typesCode)
 const written = new Set()
 

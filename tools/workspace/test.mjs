@@ -5,10 +5,9 @@
  * With other arguments, `npm test` builds the CLI and passes them to vitest.
  */
 import { dirname, join } from 'node:path'
-import { discardStaleOutput } from './stale-output.mjs'
 import * as workspace from './workspace.mjs'
 
-const { bin, bundleProgram, install, memberFiles, requireNode, run, runQuietly, showProgress } = workspace
+const { bin, bundleProgram, compile, install, memberFiles, requireNode, run, showProgress } = workspace
 
 requireNode()
 process.env.TURBO_TELEMETRY_DISABLED = '1'
@@ -47,12 +46,8 @@ const { readOptions } = await import(`data:text/javascript,${encodeURIComponent(
 const options = readOptions(args)
 if (typeof options === 'number') process.exit(options)
 
-const members = memberFiles('package.json').map(dirname)
-const checkedMs = Number(workspace.readStamp('stale-output') ?? 0)
-for (const member of members) discardStaleOutput(join(workspace.root, member), checkedMs)
-workspace.writeStamp('stale-output', String(installedMs))
 // Further checkers would each resolve the same types again. tsc already builds several packages at once.
-const compiling = runQuietly(bin('tsc'), ['-b', '--checkers', '1'])
+const compiling = compile([], ['--checkers', '1'])
 await bundleProgram()
 const typesCode = await showProgress('Compiling the workspace', () => compiling)
 console.log(`${typesCode === 0 ? 'ok' : 'FAILED'}  types`)
@@ -60,7 +55,7 @@ console.log(`${typesCode === 0 ? 'ok' : 'FAILED'}  types`)
 const { main } = await import('./dist/tiers/main.js')
 process.exitCode = await main(options, {
   ...workspace,
-  members,
+  members: memberFiles('package.json').map(dirname),
   installedMs,
   failedSteps: typesCode === 0 ? [] : ['types'],
 })

@@ -21,6 +21,7 @@ import {
 import { constants } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { discardStaleOutput } from './stale-output.mjs'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 export const stateFolder = join(root, 'node_modules', '.cache', 'ottla')
@@ -157,8 +158,7 @@ export async function prepareProgram({ needsOnlyBroker = false } = {}) {
 
 /** Bundles the `ottla` CLI if its sources have changed. */
 export async function bundleProgram(bundle = WHOLE_PROGRAM) {
-  // The test runner has built it, and all its tests must run the same build.
-  if (process.env.OTTLA_TEST_BUILT?.split(delimiter).includes(root)) return
+  if (isBuiltByRunner()) return
   const stamp = sourceStamp()
   if (isUpToDate(bundle, stamp)) return
   const code = await showProgress('Building ottla', () =>
@@ -166,6 +166,21 @@ export async function bundleProgram(bundle = WHOLE_PROGRAM) {
   )
   if (code !== 0) giveUp(code, 'ottla could not be built; see the errors above')
   writeStamp(bundle.name, stamp)
+}
+
+/** Compiles the packages in these directories and their dependencies. Prints the errors, and returns tsc's exit code. */
+export function compile(projects, flags = []) {
+  if (!isBuiltByRunner()) {
+    const [checkedMs, nowMs] = [Number(readStamp('stale-output') ?? 0), Date.now()]
+    for (const manifest of memberFiles('package.json')) discardStaleOutput(join(root, dirname(manifest)), checkedMs)
+    writeStamp('stale-output', String(nowMs))
+  }
+  return runQuietly(bin('tsc'), ['-b', ...projects, ...flags])
+}
+
+/** All tests of a run must use the build that the runner has made. */
+function isBuiltByRunner() {
+  return process.env.OTTLA_TEST_BUILT?.split(delimiter).includes(root)
 }
 
 /** Prints the activity, and then a dot each second until it has finished. */

@@ -1,8 +1,7 @@
-import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { SeededRandom } from '@ottla/platform/simulated'
-import { ToolError, workspaceFolder } from '@ottla/rig'
+import { compile, ToolError, workspaceFolder } from '@ottla/rig'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { detect } from './detection.ts'
 import { type TestFile, TestRun } from './test-run.ts'
@@ -52,11 +51,7 @@ async function mutate(paths: readonly string[], options: MutateOptions): Promise
   if (options.steps !== undefined) print('--steps is not needed: tests are chosen by the code that they run')
   const deadlineMs = performance.now() + options.minutes * 60_000
   const root = workspaceFolder()
-  const compiled = spawnSync(join(root, 'node_modules/.bin/tsc'), ['-b', '--checkers', '1'], {
-    cwd: root,
-    stdio: 'inherit',
-  })
-  if (compiled.status !== 0) throw new ToolError('the workspace does not compile')
+  await compile()
   const mutations = draw(paths, options)
   const outcome = options.coverage ? 'reached' : 'detected'
   const alive = new Set(mutations)

@@ -55,12 +55,17 @@ let build: Promise<void> | undefined
 
 /** Builds Ottla at most once per run, so that a restarted broker runs the same code. */
 function upToDate(): Promise<void> {
-  build ??= (async () => {
-    const workspace = pathToFileURL(join(workspaceFolder(), 'tools/workspace/workspace.mjs')).href
-    const { bundleProgram } = (await import(workspace)) as { bundleProgram(): Promise<void> }
-    await bundleProgram()
-  })()
+  build ??= loadBuildScript().then(({ bundleProgram }) => bundleProgram())
   return build
+}
+
+interface BuildScript {
+  bundleProgram(): Promise<void>
+  compile(projects: readonly string[], flags: readonly string[]): Promise<number>
+}
+
+export function loadBuildScript(): Promise<BuildScript> {
+  return import(pathToFileURL(join(workspaceFolder(), 'tools/workspace/workspace.mjs')).href)
 }
 
 function overridesOf({ folder, ports, settings }: BrokerPlace): string[] {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, posix } from 'node:path'
-import { bin, install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
+import { compile, install, pnpmCommand, root, runQuietly } from '../workspace.mjs'
 import { CommandError, git } from './command.mjs'
 import { linkToRepository } from './repository.mjs'
 
@@ -43,7 +43,7 @@ export async function pack(packages, destination, commit, { usesPeers = false, r
   console.error(`Packing ${packages.length === 1 ? packages[0].name : `${packages.length} packages`} ...`)
   // pnpm packs several libraries at once. Without this build, each of them would compile the same dependencies.
   const libraries = packages.filter((member) => member.bin === undefined).map(({ folder }) => folder)
-  if (libraries.length > 0 && (await runQuietly(bin('tsc'), ['-b', ...libraries])) !== 0)
+  if (libraries.length > 0 && (await compile(libraries)) !== 0)
     throw new CommandError('the packages could not be compiled; see the errors above')
 
   const [pnpm, ...pnpmArguments] = pnpmCommand()

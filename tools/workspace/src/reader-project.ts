@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, dirname, join } from 'node:path'
-import { freePort, ottlaFile, runProgram, workspaceFolder } from '@ottla/rig'
+import { compile, freePort, ottlaFile, workspaceFolder } from '@ottla/rig'
 
 const root = workspaceFolder()
 
@@ -171,8 +171,7 @@ export class ReaderProject implements AsyncDisposable {
 /** Builds the libraries and the Streams examples, so that code is checked against the declarations that users see. */
 export async function buildLibraries(): Promise<void> {
   const packages = readdirSync(join(root, 'packages')).filter((name) => name !== 'aliases')
-  const args = ['-b', ...packages.map((name) => `packages/${name}`), 'examples/streams']
-  await runProgram(join(root, 'node_modules/.bin/tsc'), args, { cwd: root, timeoutMs: 280_000 })
+  await compile(...packages.map((name) => `packages/${name}`), 'examples/streams')
 }
 
 /** Gives a directory a `node_modules` with the workspace's libraries and the other packages that the manual uses. */

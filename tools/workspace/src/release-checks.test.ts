@@ -44,7 +44,7 @@ function writeFiles(folder: string, files: Files): void {
 
 function createWorkspace(changes: Files): string {
   const folder = createFolder({ ...READY, ...changes })
-  for (const name of ['release', 'workspace.mjs'])
+  for (const name of ['release', 'workspace.mjs', 'stale-output.mjs'])
     cpSync(join(scripts, name), join(folder, 'tools/workspace', name), { recursive: true })
   return folder
 }

@@ -1,7 +1,8 @@
 import { type ChildProcess, type SpawnOptions, spawn } from 'node:child_process'
-import { delimiter, join } from 'node:path'
+import { delimiter } from 'node:path'
 import { setTimeout as delay } from 'node:timers/promises'
-import { adopt, lastLines, runProgram } from '../child-program.ts'
+import { adopt, lastLines } from '../child-program.ts'
+import { loadBuildScript } from '../ottla-program.ts'
 import { ToolError } from '../tool-error.ts'
 import { workspaceFolder } from '../workspace.ts'
 
@@ -80,12 +81,10 @@ export class AppProcess {
   }
 }
 
-/** Compiles a workspace package and its dependencies, for programs that run without a bundler. */
-export async function compile(member: string): Promise<void> {
-  const root = workspaceFolder()
+/** Compiles these workspace packages and their dependencies, or all packages, for programs that run without a bundler. */
+export async function compile(...members: string[]): Promise<void> {
   // The test runner has compiled everything.
-  if (process.env.OTTLA_TEST_BUILT?.split(delimiter).includes(root)) return
-  const tsc = join(root, 'node_modules/.bin/tsc')
-  const { code, stdout } = await runProgram(tsc, ['-b', join(root, member)], { timeoutMs: 600_000 })
-  if (code !== 0) throw new ToolError(`${member} does not compile:\n${lastLines(stdout.toString(), 10)}`)
+  if (process.env.OTTLA_TEST_BUILT?.split(delimiter).includes(workspaceFolder())) return
+  const code = await (await loadBuildScript()).compile(members, ['--checkers', '1'])
+  if (code !== 0) throw new ToolError(`${members.join(', ') || 'the workspace'} does not compile; see the errors above`)
 }
