@@ -29,7 +29,7 @@ beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'ottla-linters-'))
   tarballs = process.env.OTTLA_TARBALLS ?? join(folder, 'tarballs')
   if (process.env.OTTLA_TARBALLS === undefined)
-    await expectSuccess(process.execPath, join(scripts, 'pack.mjs'), '--out', tarballs)
+    await expectSuccess(process.execPath, join(scripts, 'pack.mjs'), '--no-git', '--out', tarballs)
   await npmInstall(folder, ['--ignore-scripts', 'publint@0.3', '@arethetypeswrong/cli@0.18'])
 }, TIMEOUT_MS)
 

@@ -35,7 +35,7 @@ async function run(cwd: string, [program, ...args]: readonly string[], env: Node
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'ottla-standalone-test-'))
   tarballs = join(process.env.OTTLA_TARBALLS ?? folder, 'standalone')
-  const pack = [process.execPath, 'tools/workspace/release/pack.mjs', '--out', folder]
+  const pack = [process.execPath, 'tools/workspace/release/pack.mjs', '--no-git', '--out', folder]
   const packages = projects.flatMap(({ names }) => names.map((name) => `@ottla/${name}`))
   if (process.env.OTTLA_TARBALLS === undefined)
     await run(root, [...pack, ...packages], { npm_config_ignore_scripts: 'true' })
