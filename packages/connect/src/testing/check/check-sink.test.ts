@@ -148,7 +148,7 @@ const mistakes: readonly [SinkScenario, string, (store: Store) => SinkTask, obje
 
 test('finds a failure whose status has not reached the status topic', async () => {
   const { put } = StatusStore.prototype
-  const spy = vi.spyOn(StatusStore.prototype, 'put').mockImplementation(function (job, status) {
+  const spy = vi.spyOn(StatusStore.prototype, 'put').mockImplementation(function (this: StatusStore, job, status) {
     if (status?.state !== 'FAILED') put.call(this, job, status)
   })
   onTestFinished(() => spy.mockRestore())
