@@ -5,7 +5,7 @@
  * rebuilt only if an input is newer. npm packages stay external and are imported by absolute path, because the tool may
  * be unable to resolve the dependencies of a bundled package.
  */
-import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs'
 import { basename, delimiter, dirname, isAbsolute, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 
@@ -35,7 +35,7 @@ export async function runBundled(toolFolder, entry, { splits = false } = {}) {
 }
 
 function isStale(bundle, list) {
-  const made = modifiedAt(bundle)
+  const made = statSync(bundle, { throwIfNoEntry: false })?.mtimeMs
   if (made === undefined || modifiedAt(list) === undefined) return true
   const inputs = JSON.parse(readFileSync(list, 'utf8'))
   // The build cache can restore a bundle from another checkout, whose inputs say nothing about the files here.
@@ -49,6 +49,7 @@ function modifiedAt(file) {
 }
 
 async function makeBundle(toolFolder, entry, bundle, list, splits) {
+  const started = new Date()
   const esbuild = await import('esbuild').catch((cause) => {
     throw new Error('esbuild is not installed: run `npm test` or `pnpm install` in this workspace first', { cause })
   })
@@ -84,6 +85,8 @@ async function makeBundle(toolFolder, entry, bundle, list, splits) {
   replaceFile(join(toolFolder, 'dist', 'metafiles.json'), JSON.stringify([result.metafile]))
   replaceFile(list, JSON.stringify(inputs))
   replaceFile(bundle, result.outputFiles.find(({ path }) => path === bundle).contents)
+  // A source that was saved during the build must count as newer.
+  utimesSync(bundle, started, started)
 }
 
 /** Replaces a file atomically, because another run of the tool may be reading it. */

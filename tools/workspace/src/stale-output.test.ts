@@ -50,8 +50,16 @@ it('lets tsc compile a source that an older file has replaced', () => {
   expect(readFileSync(at('dist/limit.js'), 'utf8')).toContain('limit = 2')
 })
 
+it('lets tsc compile a source that was saved after tsc had read it', () => {
+  const { at, build } = createPackage()
+  writeFileSync(at('src/limit.ts'), 'export const limit = 2\n')
+  writeFileSync(at('dist/.tsbuildinfo'), readFileSync(at('dist/.tsbuildinfo')))
+  build()
+  expect(readFileSync(at('dist/limit.js'), 'utf8')).toContain('limit = 2')
+})
+
 it('keeps a build that is current', () => {
   const { folder, at } = createPackage()
-  discardStaleOutput(folder, 0)
+  discardStaleOutput(folder, Date.now())
   expect(readdirSync(at('dist'))).toEqual(['.tsbuildinfo', 'limit.d.ts', 'limit.js', 'limit.js.map'])
 })
