@@ -1,6 +1,17 @@
 // @module-tag release
 import { spawn } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  cpSync,
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { homedir, tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { runProgram, workspaceFolder } from '@ottla/rig'
@@ -187,6 +198,9 @@ describe('add.mjs', { timeout }, () => {
     const project = mkdtempSync(join(folder, 'add-'))
     await addFromClone(project, ['@ottla/testing'])
     expect((await run(project, 'npm', 'ls', '--all', '--parseable')).split('\n').length).toBeLessThan(69)
-    expect(Number.parseInt(await run(project, 'du', '-sm', 'node_modules'), 10)).toBeLessThanOrEqual(56)
+    const modules = join(project, 'node_modules')
+    const names = readdirSync(modules, { recursive: true, encoding: 'utf8' })
+    const diskBytes = names.reduce((sum, name) => sum + 512 * lstatSync(join(modules, name)).blocks, 0)
+    expect(diskBytes / 2 ** 20).toBeLessThanOrEqual(56)
   })
 })

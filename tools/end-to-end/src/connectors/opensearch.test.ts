@@ -10,8 +10,9 @@ test("the search sink's own tests pass on OpenSearch", { timeout }, async () => 
   const { url, stop } = await startOpenSearch()
   onTestFinished(stop)
   const root = workspaceFolder()
-  const args = ['run', '--root', root, 'packages/connectors/src/elasticsearch']
+  const args = ['run', 'packages/connectors/src/elasticsearch']
   const { code, stdout, stderr } = await runProgram(join(root, 'node_modules/.bin/vitest'), args, {
+    cwd: root,
     env: { ...process.env, OTTLA_TEST_OPENSEARCH_URL: url },
     timeoutMs: timeout,
   })
