@@ -1,5 +1,6 @@
 import { string, topic } from '@ottla/client'
 import { expect, it } from 'vitest'
+import type { VersionedKeyValueStore } from '../state/versioned-store.ts'
 import { TopologyTestDriver } from '../testing/topology-test-driver.ts'
 import type { KTable } from './classes/table.ts'
 import { StreamsBuilder } from './streams-builder.ts'
@@ -44,4 +45,18 @@ it.each<[string, Parameters<typeof join>[0]]>([
   ['transformValues', (builder) => builder.table(text('rows'), versioned).transformValues(transformer, plain)],
 ])('rejects a grace if the store of %s has no history', async (_, derive) => {
   await expect(join(derive)).rejects.toThrow('a grace needs a table with a history')
+})
+
+it('keeps a filtered row deleted when a late version passes a step with serdes but no store', async () => {
+  const builder = new StreamsBuilder()
+  builder
+    .table(text('rows'), versioned)
+    .mapValues(same, { value: string() })
+    .filter((row) => row === 'open', { ...versioned, store: 'open' })
+  const driver = new TopologyTestDriver(builder.build())
+  const rows = driver.createInputTopic(text('rows'))
+  await rows.pipeInput('k', 'closed', 3000)
+  await rows.pipeInput('k', 'open', 2000)
+  const store = driver.getStateStore<VersionedKeyValueStore<string, string>>('open')
+  expect([store.get('k', 2500)?.value, store.get('k')]).toEqual(['open', null])
 })

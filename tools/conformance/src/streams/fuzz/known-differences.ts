@@ -45,6 +45,14 @@ function hasOldValueReader(step: Step, program: readonly Step[]): boolean {
     .some((child) => /^(suppress|filter|filterNot|groupBy)$/.test(child.op) || hasOldValueReader(child, program))
 }
 
+/** Returns the step, and the steps before it whose history it keeps. A store without a name is not created for these. */
+function listHistorySteps(name: string | undefined, program: readonly Step[]): Step[] {
+  const step = program.find(({ as }) => as === name)!
+  const { name: storeName, supplier } = (step.store as Store) ?? {}
+  const keepsHistory = /^(mapValues|filter|filterNot|transformValues)$/.test(step.op) && !storeName && !supplier
+  return [step, ...(keepsHistory ? listHistorySteps(step.on, program) : [])]
+}
+
 /** Makes every record after a restart newer than all records before it. */
 function advanceTimeAtRestarts(trial: Trial): Trial {
   let [latestMs, floorMs] = [-1, -1]
@@ -143,6 +151,17 @@ export const knownDifferences: readonly KnownDifference[] = [
         ? { ...step, type: 'tumbling', sizeMs: step.gapMs, gapMs: undefined }
         : undefined,
     ),
+  },
+  {
+    reason: 'Kafka drops the repeated deletes of a versioned table after a step that has serdes but no store',
+    avoid: changeSteps((step, _parent, { program }) => {
+      const isAffected = program.some(({ op, on }) => {
+        const steps = /^filter(Not)?$/.test(op) ? listHistorySteps(on, program) : []
+        const supplier = (steps.pop()?.store as Store)?.supplier as Store
+        return supplier?.historyMs !== undefined && steps.includes(step)
+      })
+      return isAffected ? { ...step, store: undefined } : undefined
+    }),
   },
   {
     reason: 'Ottla subscribes again for a row of a foreign-key join that is not newer than the last restart',
