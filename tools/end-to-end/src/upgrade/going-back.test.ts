@@ -7,5 +7,5 @@ import { goBackAndForward } from './going-back.ts'
 test('a node goes back to each release and forward again without losing anything', { timeout: 1_800_000 }, async () => {
   const lines: string[] = []
   await goBackAndForward((line) => lines.push(line))
-  expect(lines.filter((line) => line.endsWith('nothing is lost'))).toHaveLength(17)
+  expect(lines.filter((line) => line.endsWith('nothing is lost'))).toHaveLength(19)
 })
