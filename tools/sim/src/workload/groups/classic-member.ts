@@ -171,6 +171,8 @@ export class ClassicMember implements Member {
     if (this.#isOver) return undefined
     switch (expectedError(joined.errorCode, JOIN_ERRORS, `JoinGroup of ${this.name}`)) {
       case 'NONE':
+        // A static member stays in the group when it misses a generation, in which others may have had its partitions.
+        if (instanceId !== null && joined.generationId > this.generation + 1) this.#work.forgetPositions()
         this.memberId = joined.memberId
         this.generation = joined.generationId
         this.#stage.counts.joined += 1

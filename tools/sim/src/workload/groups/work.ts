@@ -53,6 +53,10 @@ export class Work {
     for (const partition of [...partitions]) this.held.delete(partition)
   }
 
+  forgetPositions(): void {
+    for (const held of this.held.values()) held.position = undefined
+  }
+
   /** Simulates consuming a random number of records. */
   advance(): void {
     for (const held of this.held.values()) {
