@@ -49,5 +49,7 @@ export interface ServiceContext extends SqlServiceOptions {
   readonly gaps: QueryGaps
   /** Returns whether a query writes or has written the topic. */
   readonly isWrittenTopic?: (topic: string) => boolean
+  /** Resolves when this server has applied all commands that were written before the call. */
+  readonly catchUp?: () => Promise<void>
   readonly originOf?: (queryId: string) => QueryOrigin | undefined
 }

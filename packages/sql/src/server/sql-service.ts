@@ -93,6 +93,7 @@ export class SqlService {
       logs: new ProcessingLogs(options),
       gaps: new QueryGaps({ client, logger, commands: () => this.#parts.commands, onChange: () => this.#reconcile() }),
       isWrittenTopic: (topic) => this.#parts.commands.state.catalog.writtenTopics.has(topic),
+      catchUp: () => this.#parts.commands.catchUp(),
       originOf: (queryId) => this.#parts.commands.state.origins.get(queryId),
     }
     this.#persistent = new PersistentQueries(this.#context)

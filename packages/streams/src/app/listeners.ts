@@ -52,6 +52,11 @@ export interface StreamsListeners {
    * @internal
    */
   readonly storeGaps?: () => Promise<void>
+  /**
+   * Called when a thread has been assigned its tasks. The thread processes nothing until it has resolved. It must not reject.
+   * @internal
+   */
+  readonly confirmAssignment?: () => Promise<void>
   /** Reports the restore progress of active tasks. */
   readonly onRestore?: (event: RestoreEvent) => void
   /** Reports the progress of standby and warm-up tasks. */
@@ -63,6 +68,7 @@ export const listenerNames: readonly (keyof StreamsListeners)[] = [
   'onFailure',
   'onGap',
   'storeGaps',
+  'confirmAssignment',
   'onRestore',
   'onStandbyUpdate',
 ]

@@ -9,6 +9,8 @@ import { sqlWorkload } from './sql.ts'
 import { sqlWindowsWorkload } from './sql-windows.ts'
 
 describe('sql', { tags: 'long' }, () => itRunsSeeds(sqlWorkload, 1, 1))
+describe('a server that joins a query which another server has terminated and removed', () =>
+  itRunsSeeds(sqlWorkload, 782232589, 782232589))
 describe('sql-windows', { tags: 'long' }, () => itRunsSeeds(sqlWindowsWorkload, 1, 9))
 
 it('writes its input through broker outages that outlast the default timeout of a client', () =>

@@ -361,11 +361,32 @@ export class QueryRunner {
     const pipeline = toPipeline(this.#context, this.chain)
     const options = toStreamsOptions(this.#context, { ...application, inputIds: this.#inputIds })
     const storeGaps = () => gaps.storeAll(this.#query.id)
-    const app = new KafkaStreams(topology, { ...options, pipeline, onStateChange, onGap, storeGaps })
+    const listeners = { onStateChange, onGap, storeGaps, confirmAssignment: () => this.#confirmAssignment() }
+    const app = new KafkaStreams(topology, { ...options, pipeline, ...listeners })
     this.current = { app, topology, table }
     this.update(this.#query)
     await app.start()
     await app.waitUntil('stopped')
+  }
+
+  /**
+   * While this server was behind on the commands, another may have ended the query and deleted its offsets. Its tasks would then
+   * write all results again. Only an empty group is deleted, so a member that has read all commands since it joined is safe.
+   */
+  async #confirmAssignment(): Promise<void> {
+    const { client, logger, catchUp } = this.#context
+    const { signal } = this.#stopping
+    for (let failureCount = 1; !signal.aborted; failureCount++) {
+      try {
+        await catchUp?.()
+        break
+      } catch (error) {
+        if (!signal.aborted) logger.warn({ queryId: this.#query.id, error }, 'a query waits for the command topic')
+        // The sleep rejects only when the query is stopped.
+        await Promise.allSettled([client.clock.sleep(backoffAfter(failureCount, { random: client.random }), signal)])
+      }
+    }
+    if (signal.aborted) this.current?.app.pause()
   }
 
   #recordFailure(error: unknown, delayMs: number): void {

@@ -57,6 +57,7 @@ export class StreamThread {
   #output: Output | undefined
   #lastChange: GroupChange['kind'] | undefined
   #isStopping = false
+  #unconfirmedCount = 0
   #isFinishingCalls = false
   #lagDueMs = 0
   #failingSinceMs: number | undefined
@@ -209,7 +210,8 @@ export class StreamThread {
     for (let change = group.change; change !== undefined; change = group.change) await this.#apply(change)
     const output = this.#output ?? (await this.#openOutput())
     const restoredCount = await this.tasks.restore()
-    const mayProcess = !this.#instance.isPaused() && !output.isFull && group.change === undefined
+    const isHeld = this.#instance.isPaused() || this.#unconfirmedCount > 0
+    const mayProcess = !isHeld && !output.isFull && group.change === undefined
     const processedCount = mayProcess ? await this.#watch(() => this.#process()) : 0
     output.push()
     const isRequested = output.needsCommit || this.tasks.running.some(({ task }) => task.isCommitRequested)
@@ -254,10 +256,21 @@ export class StreamThread {
       await this.tasks.assign(change.assignment, () => this.#commitOrRollBack())
       this.#lastChange = 'assigned'
       this.#events.onHosts(hosts)
+      if (active.length > 0) this.#holdUntilConfirmed()
     }
     this.sensors[change.kind].record(1, client.clock.monotonicMs() - startMs)
     this.#parts.group.acknowledge(change)
     this.#events.onChange()
+  }
+
+  #holdUntilConfirmed(): void {
+    const confirming = this.#instance.listeners.confirmAssignment?.()
+    if (confirming === undefined) return
+    this.#unconfirmedCount++
+    void confirming.then(() => {
+      this.#unconfirmedCount--
+      this.#parts.wakeup.wake()
+    }, this.#parts.wakeup.fail)
   }
 
   async #process(): Promise<number> {
