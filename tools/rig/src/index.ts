@@ -47,7 +47,7 @@ export {
 export { apacheKafka, QUICK_START_FLAGS } from './kafka-program.ts'
 export { SHORT_RUN_NODE_FLAGS } from './node-flags.ts'
 export { startOpenSearch } from './opensearch.ts'
-export { ottla, ottlaBuild, ottlaFile } from './ottla-program.ts'
+export { loadBuildScript, ottla, ottlaBuild, ottlaFile } from './ottla-program.ts'
 export { ProcessFamily } from './process-family.ts'
 export { cpuSecondsOf, type MemoryUse, memoryOf } from './process-use.ts'
 export { randomOf } from './random.ts'

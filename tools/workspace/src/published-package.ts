@@ -1,7 +1,6 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { lastLines, runProgram, workspaceFolder } from '@ottla/rig'
+import { lastLines, loadBuildScript, runProgram, workspaceFolder } from '@ottla/rig'
 
 /** npm could not download dependencies because the registry is unreachable. */
 export class RegistryUnreachable extends Error {}
@@ -18,9 +17,7 @@ export function packWithDependencies(name: string, folder: string): Promise<stri
 }
 
 async function pack(filter: string, folder: string): Promise<string[]> {
-  const workspace = pathToFileURL(join(workspaceFolder(), 'tools/workspace/workspace.mjs')).href
-  const { pnpmCommand } = (await import(workspace)) as { pnpmCommand(): [string, ...string[]] }
-  const [command, ...args] = pnpmCommand()
+  const [command, ...args] = (await loadBuildScript()).pnpmCommand()
   const before = new Set(readdirSync(folder))
   const packing = [...args, '--filter', filter, 'pack', '--pack-destination', folder]
   const { code, stdout, stderr } = await runProgram(command, packing, { cwd: workspaceFolder(), timeoutMs: 300_000 })

@@ -1,7 +1,6 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
-import { cacheFolder, lastLines, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
+import { cacheFolder, lastLines, loadBuildScript, runProgram, ToolError, workspaceFolder } from '@ottla/rig'
 
 const STEP_WITHIN_MS = 15 * 60_000
 const PROGRAM = 'apps/cli/bin/ottla.js'
@@ -28,7 +27,8 @@ export async function oldBuild(revision: string, say: (line: string) => void): P
   await run(workspaceFolder(), 'git', 'archive', '--output', archive, commit)
   await run(folder, 'tar', '-xf', archive)
   rmSync(archive)
-  await run(folder, ...(await pnpmCommand()), 'install', '--frozen-lockfile', '--prefer-offline', '--ignore-scripts')
+  const { pnpmCommand } = await loadBuildScript()
+  await run(folder, ...pnpmCommand(), 'install', '--frozen-lockfile', '--prefer-offline', '--ignore-scripts')
   await run(folder, process.execPath, 'apps/cli/build.mjs')
   writeFileSync(marker, '')
   return program
@@ -54,11 +54,6 @@ async function commitOf(revision: string): Promise<string> {
   if (code !== 0)
     throw new ToolError(`${revision} is not a commit of this clone; a shallow clone needs git fetch --unshallow`)
   return stdout.toString().trim()
-}
-
-async function pnpmCommand(): Promise<[string, ...string[]]> {
-  const workspace = pathToFileURL(join(workspaceFolder(), 'tools/workspace/workspace.mjs')).href
-  return ((await import(workspace)) as { pnpmCommand(): [string, ...string[]] }).pnpmCommand()
 }
 
 async function run(cwd: string, file: string, ...args: string[]): Promise<void> {
