@@ -1,6 +1,7 @@
 // @ts-nocheck
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { SimulatedService } from '../testing/simulated-service.ts'
+import { CommandTopic } from './commands/command-topic.ts'
 
 test.each([
   ['TERMINATING', (service) => service.stop()],
@@ -29,4 +30,17 @@ test('a query waits for the command in its sequence number', () =>
       kind: 'behindOnCommands',
       message: 'The server has not applied command 9 yet. Try again.',
     })
+  }))
+
+test('new tasks of a query wait while the command topic cannot be read, and then continue', () =>
+  SimulatedService.run(async (sql) => {
+    await sql.execute('CREATE STREAM copy AS SELECT * FROM s;')
+    const catchUp = vi.spyOn(CommandTopic.prototype, 'catchUp').mockRejectedValue(new Error('no leader'))
+    onTestFinished(() => catchUp.mockRestore())
+    await sql.write('s', [{ key: 'a', value: { n: 1 } }])
+    await sql.world.sleep(30_000)
+    expect(await sql.query('SELECT * FROM copy;')).not.toContain('a,1')
+    catchUp.mockRestore()
+    await sql.world.sleep(30_000)
+    expect((await sql.query('SELECT * FROM copy;')).filter((row) => row === 'a,1')).toHaveLength(1)
   }))
