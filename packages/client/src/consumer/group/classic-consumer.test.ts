@@ -246,3 +246,23 @@ it.each([
     expect(sent('LeaveGroup')).toEqual([{ groupId: 'g', ...fields }])
   }),
 )
+
+it.each([
+  { groupInstanceId: 'i', generationId: 3, leader: 'other', lost: [t0, t1] },
+  { groupInstanceId: 'i', generationId: 2, leader: 'other', lost: [] },
+  { groupInstanceId: 'i', generationId: 3, leader: '', lost: [] },
+  { groupInstanceId: undefined, generationId: 3, leader: 'other', lost: [] },
+])('loses its partitions only if a generation was formed without it: %j', ({ groupInstanceId, lost, ...joined }) =>
+  play(async ({ consume, sent, respond }) => {
+    const onLost = vi.fn()
+    const consumer = consume({ partitionAssignmentStrategy: 'cooperative-sticky', groupInstanceId, onLost })
+    await consumer.poll()
+    respond(heartbeatApi, 'REBALANCE_IN_PROGRESS')
+    respond(joinGroupApi, { ...joined, memberId: 'member', protocolName: 'cooperative-sticky' })
+    respond(syncGroupApi, ...Array(2).fill(assigning({ topic: 't', partitions: [0, 1] })))
+    await consumer.poll({ timeoutMs: 6_000 })
+    expect([onLost.mock.calls.flat(2), consumer.assigned]).toEqual([lost, [t0, t1]])
+    // Another member may have committed offsets meanwhile.
+    expect(sent('OffsetFetch')).toHaveLength(lost.length > 0 ? 2 : 1)
+  }),
+)

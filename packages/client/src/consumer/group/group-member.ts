@@ -263,8 +263,22 @@ export class GroupMember {
     this.#failureCount = 0
     this.#memberId = response.memberId
     const { memberId, generationId, protocolName } = response
+    if (this.#hasMissedGeneration(response)) {
+      this.#lose('ILLEGAL_GENERATION')
+      return undefined
+    }
     this.#generation = { memberId, generationId, protocolName: protocolName ?? '' }
     return response
+  }
+
+  /**
+   * The coordinator keeps a static member that misses a rebalance, and reports no error when it returns. The leader may
+   * have given its assignment to others in the meantime.
+   */
+  #hasMissedGeneration({ generationId, leader }: JoinGroupResponse): boolean {
+    if (this.#options.groupInstanceId === undefined || this.#generation === undefined) return false
+    // A group of the consumer protocol has no leader. Its epochs can jump, but it moves only what was revoked.
+    return leader !== '' && generationId > this.#generation.generationId + 1
   }
 
   #sendJoin(protocols: JoinGroupRequest['protocols'], reason: string | null): Promise<JoinGroupResponse> {

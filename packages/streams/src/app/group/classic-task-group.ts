@@ -47,7 +47,6 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   #changes: GroupChange[] = []
   #onApplied: (() => void) | undefined
   #owned: readonly TopicPartition[] = []
-  #lastGeneration: Generation | undefined
   #version = LATEST_VERSION
   #joinCount = 0
   #joinedWithSizes: string | undefined
@@ -160,7 +159,6 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   }
 
   prepareJoin(): Promise<void> {
-    this.#detectMissedRound()
     return this.#changesApplied()
   }
 
@@ -196,7 +194,6 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
   }
 
   async onAssigned(bytes: Uint8Array): Promise<void> {
-    this.#detectMissedRound()
     const { partitions, userData } = decodeAssignment(bytes)
     if (userData === null) return this.#member.rejoin('the assignment was empty')
     try {
@@ -245,21 +242,8 @@ export class ClassicTaskGroup implements TaskGroup, GroupProtocol {
     })
   }
 
-  /**
-   * Treats the tasks as lost if a generation was skipped. A static member keeps its id through a rebalance that it
-   * missed, in which the leader may have moved its tasks.
-   */
-  #detectMissedRound(): void {
-    const { generation } = this.#member
-    if (generation === undefined) return
-    const before = this.#lastGeneration ?? generation
-    this.#lastGeneration = generation
-    if (generation.generationId > before.generationId + 1 && this.#owned.length > 0) this.onLost()
-  }
-
   /** Returns the current generation, or undefined if the thread may have lost its running tasks. */
   #owningGeneration(): Generation | undefined {
-    this.#detectMissedRound()
     return this.change?.kind === 'lost' ? undefined : this.#member.generation
   }
 
