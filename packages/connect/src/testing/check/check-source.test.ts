@@ -15,6 +15,8 @@ interface Flaws {
   readonly change?: (record: SourceRecordInput, batch: readonly SourceRecordInput[]) => Partial<SourceRecordInput>
   readonly outageError?: Error
   readonly hasTwinTasks?: boolean
+  /** The other tasks start only when the first has long been idle. */
+  readonly startsLate?: boolean
   readonly acknowledges?: boolean
   readonly timeoutMs?: number
 }
@@ -32,7 +34,7 @@ const ALL: readonly SourceScenario[] = [
 
 /** Checks a source that reads a change log and is correct except for the given flaws. */
 function check(
-  { change, outageError = new RetriableError('down'), hasTwinTasks, acknowledges, timeoutMs }: Flaws,
+  { change, outageError = new RetriableError('down'), hasTwinTasks, startsLate, acknowledges, timeoutMs }: Flaws,
   only?: SourceScenario,
 ) {
   const log: { key: number; value: object | null }[] = []
@@ -40,6 +42,7 @@ function check(
   const setDown = (value: boolean) => () => {
     isDown = value
   }
+  let pollCount = 0
   const plugin = defineSource({
     name: 'test.Source',
     version: '1',
@@ -47,11 +50,13 @@ function check(
     supportsExactlyOnce: () => true,
     tasks: (_settings, tasksMax) => Array(hasTwinTasks ? tasksMax : 1).fill({}),
     start: async (_settings, { offsetOf, taskId }) => {
+      if (startsLate && taskId > 0) await vi.waitUntil(() => pollCount > 10, { timeout: 60_000 })
       const sourcePartition = { taskId }
       let next = Number((await offsetOf(sourcePartition))?.next ?? 0)
       return {
         ...(acknowledges && { commitRecord: () => {} }),
         poll: async () => {
+          pollCount++
           if (isDown) throw outageError
           const batch = log
             .slice(next)
@@ -117,6 +122,7 @@ const mistakes: readonly [SourceScenario, string, Flaws][] = [
     { change: ({ key }) => ({ sourceOffset: { next: Number(key) - 1 } }) },
   ],
   ['rebalance', 'which have to split the work', { hasTwinTasks: true }],
+  ['rebalance', 'with several tasks', { hasTwinTasks: true, startsLate: true }],
   ['retry', 'poll threw Error: refused. An outage should be a RetriableError', { outageError: new Error('refused') }],
   ['tombstones', 'a tombstone has no key', { change: ({ value }) => (value === null ? { key: null } : {}) }],
   [

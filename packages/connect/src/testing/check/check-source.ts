@@ -25,6 +25,7 @@ const scenarios = {
 
   async rebalance(trial: SourceTrial) {
     const source = await startWithRecords(trial, 3)
+    await source.waitForAllTasks()
     rejectRepeats(source, 'with several tasks, which have to split the work')
     for (const tasksMax of [1, 2]) {
       await source.trial.stop()

@@ -38,6 +38,10 @@ export class SourceScene {
   /** How many more records the worker gets. Further ones are polled but lost, as in a crash. */
   acceptedMax = Infinity
   #lastId = 0
+  /** How many tasks have polled since the last start. */
+  #pollingCount = 0
+  #polledCount = 0
+  #committedCount = 0
   #acknowledges = false
   /** Whether a task has stopped or failed, which can leave items unacknowledged. */
   #wasInterrupted = false
@@ -63,6 +67,7 @@ export class SourceScene {
   }
 
   start(tasksMax = 1): Promise<void> {
+    this.#pollingCount = 0
     return this.trial.start({ 'tasks.max': String(tasksMax) })
   }
 
@@ -79,6 +84,18 @@ export class SourceScene {
     )
   }
 
+  /** Waits until every task has polled, and its records are written. One task can deliver all items before another starts. */
+  async waitForAllTasks(): Promise<void> {
+    const { trial } = this
+    const { state } = trial.worker.herder.parts.configs
+    await trial.becomes(() => this.#pollingCount >= state.taskConfigs(trial.name).length)
+    // A poll may wait for new items, so it cannot be required to return.
+    await this.add()
+    await this.drain()
+    const polledCount = this.#polledCount
+    await trial.becomes(() => this.#committedCount >= polledCount)
+  }
+
   #observed(): SourcePlugin {
     const { trial } = this
     const { plugin, system } = trial
@@ -90,6 +107,7 @@ export class SourceScene {
           ['poll', 'ping', 'currentOffsets', 'commitRecord', 'commit'],
         )
         this.#acknowledges = task.commitRecord !== undefined || task.commit !== undefined
+        let hasPolled = false
         return {
           ...task,
           stop: () => {
@@ -97,6 +115,8 @@ export class SourceScene {
             return task.stop?.()
           },
           poll: async () => {
+            if (!hasPolled) this.#pollingCount += 1
+            hasPolled = true
             const polled = (await task.poll()) ?? []
             const mistake = Array.isArray(polled)
               ? polled.map(sourceRecord).map(findMistake).find(Boolean)
@@ -104,10 +124,12 @@ export class SourceScene {
             if (mistake !== undefined) trial.problem ??= new Problem(mistake)
             const accepted = mistake === undefined ? polled.slice(0, this.acceptedMax) : []
             this.acceptedMax -= accepted.length
+            this.#polledCount += accepted.length
             return accepted
           },
           currentOffsets: () => (this.acceptedMax > 0 && task.currentOffsets?.()) || [],
           commitRecord: (record, metadata) => {
+            this.#committedCount += 1
             if (record.value === null) this.tombstoneCount += 1
             else if (metadata) pushAll(this.delivered, [system.idOf(record) ?? []].flat())
             return task.commitRecord?.(record, metadata)
