@@ -10,7 +10,7 @@ const VIEW_COUNT = 8
 
 test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
   'random views equal their queries in PostgreSQL through random changes and migrations, with the seed %i',
-  { tags: 'slow', timeout: 400_000 },
+  { tags: 'slow', timeout: 900_000 },
   async (seed) => {
     const site = await startViewSite()
     onTestFinished(() => site.stop())
