@@ -8,6 +8,7 @@ import type { Topology } from '../topology/topology.ts'
 import type { InstanceGaps } from './gaps.ts'
 import type { StreamsListeners } from './listeners.ts'
 import type { AppSettings } from './settings.ts'
+import type { TimedOutTransactions } from './timed-out-transactions.ts'
 import type { TopicPlanner } from './topic-plan.ts'
 
 /** The state that all threads of a started instance share. */
@@ -21,6 +22,7 @@ export interface Instance {
   readonly settings: AppSettings
   readonly listeners: StreamsListeners
   readonly gaps: InstanceGaps
+  readonly timedOutTransactions: TimedOutTransactions
   /** Undefined for a topology without stores. */
   readonly directory: StateDirectory | undefined
   readonly globalStores: Map<string, StateStore>

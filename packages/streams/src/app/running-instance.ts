@@ -15,6 +15,7 @@ import type { StreamsListeners } from './listeners.ts'
 import { reportNewStores } from './new-stores.ts'
 import type { AppSettings, StreamsOptions } from './settings.ts'
 import { type PoolEvents, ThreadPool } from './thread/thread-pool.ts'
+import { TimedOutTransactions } from './timed-out-transactions.ts'
 import { TopicPlanner } from './topic-plan.ts'
 
 export interface RunningInstanceParts extends PoolEvents, StartWait {
@@ -77,6 +78,7 @@ export class RunningInstance {
         planner: new TopicPlanner(topology, settings),
         listeners: options,
         gaps: new InstanceGaps(clock, logger, settings.taskOnGap, options),
+        timedOutTransactions: new TimedOutTransactions(client, logger, settings),
         globalStores: new Map(),
         openTasks: new Set(),
         hasCaughtUp: settings.tracksCatchUp ? false : undefined,

@@ -134,7 +134,7 @@ const consumerOptionNames = [
 const FETCH_MAX_WAIT_MS = 100
 /**
  * The default transaction timeout. The open transaction of a crashed instance blocks the next owner of its tasks for
- * this long.
+ * up to this long.
  */
 const TRANSACTION_TIMEOUT_MS = 10_000
 

@@ -144,6 +144,7 @@ export class ThreadTasks {
       if (!instance.openTasks.has(id)) await this.#open(assigned)
       const task = this.open.get(id)
       if (task === undefined || task.role === 'active' || (task.role === 'standby' && instance.isPaused())) continue
+      if (task.role === 'restoring') instance.timedOutTransactions.abortIfDue()
       count += await this.#restoreTask(task)
     }
     return count
