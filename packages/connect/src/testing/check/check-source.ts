@@ -33,6 +33,7 @@ const scenarios = {
       await source.add()
       await source.drain(`with tasks.max=${tasksMax}, the tasks together have to cover all of the work`)
     }
+    await source.waitForAllTasks()
     await source.trial.stop()
     if (isExactlyOnce(trial)) rejectRepeats(source, 'after the work moved between tasks')
   },

@@ -38,7 +38,7 @@ export class SourceScene {
   /** How many more records the worker gets. Further ones are polled but lost, as in a crash. */
   acceptedMax = Infinity
   #lastId = 0
-  /** How many tasks have polled since the last start. */
+  /** How many tasks have polled since the last start. The next two count the records since then. */
   #pollingCount = 0
   #polledCount = 0
   #committedCount = 0
@@ -68,6 +68,8 @@ export class SourceScene {
 
   start(tasksMax = 1): Promise<void> {
     this.#pollingCount = 0
+    this.#polledCount = 0
+    this.#committedCount = 0
     return this.trial.start({ 'tasks.max': String(tasksMax) })
   }
 
@@ -88,12 +90,16 @@ export class SourceScene {
   async waitForAllTasks(): Promise<void> {
     const { trial } = this
     const { state } = trial.worker.herder.parts.configs
-    await trial.becomes(() => this.#pollingCount >= state.taskConfigs(trial.name).length)
+    if (!(await trial.becomes(() => this.#pollingCount >= state.taskConfigs(trial.name).length)))
+      throw new Problem(`only ${this.#pollingCount} of the tasks had started after ${trial.timeoutMs} ms`)
     // A poll may wait for new items, so it cannot be required to return.
     await this.add()
     await this.drain()
     const polledCount = this.#polledCount
-    await trial.becomes(() => this.#committedCount >= polledCount)
+    if (!(await trial.becomes(() => this.#committedCount >= polledCount)))
+      throw new Problem(
+        `${polledCount - this.#committedCount} polled records were not written within ${trial.timeoutMs} ms`,
+      )
   }
 
   #observed(): SourcePlugin {
