@@ -202,6 +202,7 @@ function outgoing({ partition, key, value }: PlainRecord): OutgoingRecord {
   return { partition, key: keyBytes, value: Buffer.from(value), headers: [], timestamp }
 }
 
-function sent({ partition, value }: PlainRecord, offset: number | undefined): SentRecord {
-  return { partition, value, fate: offset === undefined ? 'unknown' : 'written', offset }
+/** librdkafka acknowledges a record without its offset if the batch timed out, and a later batch has succeeded. */
+function sent({ partition, value }: PlainRecord, offset: number | null | undefined): SentRecord {
+  return { partition, value, fate: offset === undefined ? 'unknown' : 'written', offset: offset ?? undefined }
 }
