@@ -4,6 +4,14 @@ import { type BrokerProgram, lastLines, makeTemporaryFolder, Relay, runProgram }
 import { Observer, Violation, type Watched } from '../observer.ts'
 import { Supervised } from './supervised.ts'
 
+/** After a failure, these tell results that are late or blocked from results that were lost. */
+const INSPECTIONS = [
+  'groups describe --all-groups',
+  'transactions list',
+  'transactions find-hanging --broker-id 1 --max-transaction-timeout 1',
+]
+const INSPECTION_TIMEOUT_MS = 30_000
+
 /** A process of a job, or its route to a server. */
 export interface Part {
   readonly port?: number | undefined
@@ -101,8 +109,9 @@ export class Site {
     return observer
   }
 
-  async attempt(command: string): Promise<{ code: number; stdout: string; output: string }> {
-    const { code, stdout, stderr } = await runProgram('sh', ['-c', command], { cwd: this.folder, env: this.env })
+  async attempt(command: string, timeoutMs?: number): Promise<{ code: number; stdout: string; output: string }> {
+    const options = { cwd: this.folder, env: this.env, ...(timeoutMs !== undefined && { timeoutMs }) }
+    const { code, stdout, stderr } = await runProgram('sh', ['-c', command], options)
     const output = `${stdout}${stderr}`.trim()
     this.#commands += `${new Date().toISOString()} $ ${command}\n${output}\n`
     return { code, stdout: String(stdout), output }
@@ -135,6 +144,11 @@ export class Site {
   /** Returns the job's status and the output of its commands and processes, to explain a failure. */
   async collectLogs(): Promise<string> {
     const status = await this.#job?.status().then(({ text }) => text, String)
+    const inspect = (command: string) =>
+      this.attempt(`exec ottla ${command}`, INSPECTION_TIMEOUT_MS).catch((error: unknown) => {
+        this.#commands += `$ ottla ${command}\n${error}\n`
+      })
+    if (this.env.OTTLA_BOOTSTRAP_SERVER !== undefined) await Promise.all(INSPECTIONS.map(inspect))
     const logs = [...this.#parts].map(([name, { output }]) => [name, output])
     return [['status', status], ['commands', this.#commands], ...logs]
       .map(([name, text]) => (text ? `==== ${name}\n${text}\n` : ''))
