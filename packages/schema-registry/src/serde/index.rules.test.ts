@@ -120,7 +120,7 @@ it.each(
   await register(topic, type as Type, { ruleSet: { domainRules } })
   const serde = serdes[type as Type]({ registry, rules: { secret: 'hush' } })
   const bytes = await write(serde, topic, order)
-  expect(Buffer.from(bytes).toString('latin1')).not.toContain('ann')
+  expect(Buffer.from(bytes).toString('latin1')).not.toContain(order.email)
   expect(await read(serde, topic, bytes)).toMatchObject(order)
   const stranger = await read(serdes[type as Type]({ registry }), topic, bytes)
   expect(stranger).toMatchObject({ id: 7, email: expect.stringMatching(/^[\w+/=]{40,}$/) })
