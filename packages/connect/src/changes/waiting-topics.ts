@@ -49,8 +49,9 @@ export class WaitingTopics {
     const { clock } = context.platform
     const retryAtMs = clock.monotonicMs() + RETRY_MS
     this.#paused.set(topic, isOver ?? (() => clock.monotonicMs() >= retryAtMs))
-    // A lasting obstacle is a gap, and a change with `isOver` is the sink's own work.
-    if (isBrief && isOver === undefined) this.status.add(topic, `the table for the topic ${topic} waits: ${message}`)
+    // A lasting obstacle is a gap. A change with `isOver` is the sink's own work, but may be a retry that fails again.
+    const isHindered = isOver === undefined || this.status.tables.includes(topic)
+    if (isBrief && isHindered) this.status.add(topic, `the table for the topic ${topic} waits: ${message}`)
     else this.status.end(topic)
     if (isBrief) return context.logger.info({ topic, reason: message }, 'a table waits')
     const note = await context.notes?.read(stopNoteOf(topic))
