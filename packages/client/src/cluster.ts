@@ -208,6 +208,11 @@ export class Cluster {
     return this.#pool.get(host, port, purpose)
   }
 
+  /** The number of connections that have been opened so far. */
+  get connectedCount(): number {
+    return this.#pool.connectedCount
+  }
+
   /** Synchronously returns the connection to a broker if one is already open. */
   openedConnection(nodeId: number, purpose: ConnectionPurpose): Connection | undefined {
     const broker = this.metadata.brokers.get(nodeId)

@@ -11,6 +11,8 @@ import { sqlWindowsWorkload } from './sql-windows.ts'
 describe('sql', { tags: 'long' }, () => itRunsSeeds(sqlWorkload, 1, 1))
 describe('a server that joins a query which another server has terminated and removed', () =>
   itRunsSeeds(sqlWorkload, 782232589, 782232589))
+describe('a producer that is cut off by two outages in a row', () =>
+  itRunsSeeds(sqlWindowsWorkload, 269108737, 269108737))
 describe('sql-windows', { tags: 'long' }, () => itRunsSeeds(sqlWindowsWorkload, 1, 9))
 
 it('writes its input through broker outages that outlast the default timeout of a client', () =>

@@ -20,6 +20,8 @@ export interface ProgressSample {
   readonly atMs: number
   /** The same moment on the wall clock. */
   readonly wallMs: number
+  /** Whether the client has opened a connection since the previous sample began. */
+  readonly hasReconnected?: boolean
   /** Returns all partitions of the topics that the source nodes of a lineage read. */
   inputsOf(lineage: Lineage): PartitionSample[]
 }

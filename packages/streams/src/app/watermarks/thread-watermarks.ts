@@ -21,6 +21,8 @@ export class ThreadWatermarks {
   readonly #closing = new AbortController()
   #sampledMs = Number.NEGATIVE_INFINITY
   #isSampling = false
+  /** The client's count when the last successful sample began. */
+  #connectedCount = 0
   #nextAdvanceMs = 0
 
   constructor(parts: ThreadParts) {
@@ -112,8 +114,12 @@ export class ThreadWatermarks {
   async #sample(): Promise<void> {
     const trackers = [...this.#trackers.values()]
     const nodes = trackers.flatMap(({ paths }) => [paths.own, ...paths.writers.values()].flat())
+    const { cluster } = this.#parts.instance.client
+    const { connectedCount } = cluster
     const sample = await sampleProgress(this.#parts.instance, nodes, this.#closing.signal)
-    for (const tracker of trackers) tracker.update(sample)
+    const hasReconnected = cluster.connectedCount > this.#connectedCount
+    this.#connectedCount = connectedCount
+    for (const tracker of trackers) tracker.update({ ...sample, hasReconnected })
     this.#nextAdvanceMs = 0
     this.#parts.wakeup.wake()
   }

@@ -34,8 +34,9 @@ function plan(define: (a: Stream, b: Stream, builder: StreamsBuilder) => unknown
 function track() {
   const { planner, paths } = plan((a) => windowed(via(a, 'r')))
   const tracker = new WatermarkTracker(paths[0]!, 4000)
-  const sample = (atMs: number, sources: Progress[], repartition: Progress = [0, 0]) =>
+  const sample = (atMs: number, sources: Progress[], repartition: Progress = [0, 0], hasReconnected = false) =>
     tracker.update({
+      hasReconnected,
       atMs,
       wallMs: atMs,
       inputsOf: (lineage) =>
@@ -99,6 +100,20 @@ test.each([
   }
   for (const atMs of [1000, 3000, ...waitingMs]) expect(sampleAt(atMs), `at ${atMs} ms`).toBe('10 by a/0')
   expect(sampleAt(idleMs)).toBe('60')
+})
+
+test('producers get time to reconnect after each of several outages', () => {
+  const { sample, at } = track()
+  const sources: Progress[] = [
+    [1, 1, 10],
+    [1, 1, 60],
+  ]
+  for (const atMs of [1000, 60_000, 70_000, 80_000, 82_999]) {
+    sample(atMs, sources, [0, 0], true)
+    expect(at(), `at ${atMs} ms`).toBe('10 by a/0')
+  }
+  sample(83_000, sources, [0, 0], true)
+  expect(at()).toBe('60')
 })
 
 test('a watermark applies only after the records that were repartitioned before it', () => {

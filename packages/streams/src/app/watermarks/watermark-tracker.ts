@@ -98,7 +98,7 @@ export class WatermarkTracker {
   }
 
   #updateSources(sources: readonly PartitionSample[], sample: ProgressSample): void {
-    const { atMs } = sample
+    const { atMs, hasReconnected = false } = sample
     const elapsedMs = atMs - this.#sampledMs
     const hasGrown = (source: PartitionSample) =>
       this.#silences.get(partitionKey(source))?.endOffset !== source.endOffset
@@ -112,7 +112,9 @@ export class WatermarkTracker {
         const isOver = hasResumed || hasGrown(source)
         return [
           key,
-          isOver ? { endOffset: source.endOffset, lengthMs: 0 } : this.#extend(this.#silences.get(key)!, elapsedMs),
+          isOver
+            ? { endOffset: source.endOffset, lengthMs: 0 }
+            : this.#extend(this.#silences.get(key)!, elapsedMs, hasReconnected),
         ]
       }),
     )
@@ -138,11 +140,15 @@ export class WatermarkTracker {
     this.#newest = newest
   }
 
-  /** Producers need time to reconnect after an outage. They get it once, because slow samples also leave gaps. */
-  #extend(silence: Silence, elapsedMs: number): Silence {
+  /**
+   * Producers need time to reconnect after an outage. Slow samples also leave gaps, so producers get that time only once,
+   * unless this client had to reconnect too.
+   */
+  #extend(silence: Silence, elapsedMs: number, hasReconnected: boolean): Silence {
     const lengthMs = silence.lengthMs + Math.min(elapsedMs, GAP_MS_MAX)
     const limitMs = Math.max(0, this.#idleTimeoutMs - GAP_MS_MAX)
-    const mayShorten = elapsedMs > GAP_MS_MAX && !silence.wasShortened && silence.lengthMs < this.#idleTimeoutMs
+    const isOutage = elapsedMs > GAP_MS_MAX && (hasReconnected || !silence.wasShortened)
+    const mayShorten = isOutage && silence.lengthMs < this.#idleTimeoutMs
     return mayShorten && lengthMs > limitMs
       ? { ...silence, lengthMs: limitMs, wasShortened: true }
       : { ...silence, lengthMs }
