@@ -108,7 +108,7 @@ export class ShareWorker {
       topics: [{ topicId, partitions: [{ partitionIndex: partition }] }],
     })
     const receivedMs = world.nowMs
-    const found = checked(answer, stay)
+    const found = checked(answer, stay, this.#stage.faults.length > 0)
     const leaderEpoch = (await ownEpochOf(session)) === epochBefore ? epochBefore : undefined
     const sent = [...batches(found?.records ?? new Uint8Array())]
     const held = new Map<number, Delivery>()
@@ -189,15 +189,20 @@ async function ownEpochOf({ connection, brokerId, partition }: Session): Promise
   return leaderId === brokerId ? leaderEpoch : undefined
 }
 
-/** Returns the only partition of a response, or throws its error. */
-function checked<Partition extends { readonly errorCode: number }>(
+/**
+ * Returns the only partition of a response, or throws its error. After a fault, a replaced share coordinator may not know
+ * the partition's state. Kafka's error for missing state is UNKNOWN_SERVER_ERROR, which clients retry.
+ */
+function checked<Partition extends { readonly errorCode: number; readonly errorMessage: string | null }>(
   answer: { readonly errorCode: number; readonly responses: readonly { readonly partitions: readonly Partition[] }[] },
   stay: Stay,
+  mayLackState = false,
 ): Partition | undefined {
   const partition = answer.responses[0]?.partitions[0]
   demand(answer.errorCode !== 0 || stay.doubts.length === 0, () => stay.doubts[0]!)
   const errorName = errorNameOf(answer.errorCode || (partition?.errorCode ?? 0))
-  demand(errorName !== 'UNKNOWN_SERVER_ERROR', () => `${stay.worker} received ${errorName}`)
+  const lacksState = mayLackState && partition?.errorMessage?.includes('uninitialized share partition') === true
+  demand(errorName !== 'UNKNOWN_SERVER_ERROR' || lacksState, () => `${stay.worker} received ${errorName}`)
   if (errorName !== 'NONE') throw new KafkaError(errorName)
   return partition
 }
