@@ -1,6 +1,7 @@
 import { AssertionError } from '@ottla/platform'
 import type { SeededRandom, SimulatedNode, World } from '@ottla/platform/simulated'
 import { type ApiSpec, type MessageInput, ZERO_UUID } from '@ottla/protocol'
+import { type AddRaftVoterRequest, addRaftVoterApi } from '@ottla/protocol/messages'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 import { decodeQuorumState, type LogEnd, QuorumDriver, type QuorumListener, recordsIn, type Voter } from '@ottla/raft'
 import { type BatchMark, MemoryDisk, MemoryFiles, marksOf } from '@ottla/raft/testing'
@@ -44,6 +45,8 @@ export class QuorumReplica implements QuorumPeer {
   #files: MemoryFiles | undefined
   #state = FIRST_STATE
   #leadingEpoch: number | undefined
+  /** The AddRaftVoter requests that this process has received and not answered. */
+  #additions = new Set<AddRaftVoterRequest>()
   appendedCount = 0
   loadedCount = 0
 
@@ -92,6 +95,11 @@ export class QuorumReplica implements QuorumPeer {
     return `${String(this.id).padStart(10, 'A')}${String(this.#diskCount).padStart(11, 'A')}A`
   }
 
+  /** Whether an operator, or the node itself by auto-join, is asking this node to add that node as a voter. */
+  isAdding(id: number): boolean {
+    return [...this.#additions].some(({ voterId }) => voterId === id)
+  }
+
   /** Formats the node's disk as an initial voter. */
   format(voters: readonly Voter[]): void {
     this.disk.snapshots.set('0 0', { offset: 0, epoch: 0, bytes: formattedSnapshot(voters) })
@@ -115,6 +123,7 @@ export class QuorumReplica implements QuorumPeer {
     const { plan, firstVoters, history, network, replicas } = this.#around
     const clock = new PausableClock(platform.clock)
     this.#clock = clock
+    this.#additions = new Set()
     this.#state = FIRST_STATE
     const life = this.#life
     const alive =
@@ -194,9 +203,14 @@ export class QuorumReplica implements QuorumPeer {
 
   answer<Request, Response>(api: ApiSpec<Request, Response>, request: Request): Promise<MessageInput<Response>> {
     const driver = this.#driver!
+    const addition = api.key === addRaftVoterApi.key ? (request as AddRaftVoterRequest) : undefined
+    if (addition !== undefined) this.#additions.add(addition)
     return new Promise((resolve) => {
       this.#clock!.whenAwake(() => {
-        void driver.answer(api, request).then((response) => this.#clock!.whenAwake(() => resolve(response)))
+        void driver.answer(api, request).then((response) => {
+          if (addition !== undefined) this.#additions.delete(addition)
+          this.#clock!.whenAwake(() => resolve(response))
+        })
       })
     })
   }

@@ -16,8 +16,6 @@ export class QuorumStory {
   #changeCount = 0
   /** The nodes whose removal the operator has requested at some time. */
   readonly #removedIds = new Set<number>()
-  /** The nodes for which the operator's AddRaftVoter request is in flight. */
-  readonly #addingIds: number[] = []
 
   constructor(stage: QuorumStage) {
     this.#stage = stage
@@ -120,7 +118,7 @@ export class QuorumStory {
     if (leader === undefined) return false
     const { voters } = leader
     if (voters.length === 2) return voters.some(({ directoryId }) => directoryId === asVoter.directoryId)
-    return voters.length === 1 && this.#addingIds.includes(id)
+    return voters.length === 1 && leader.isAdding(id)
   }
 
   /** Simulates an operator who adds and removes voters through the apparent leader. */
@@ -133,7 +131,6 @@ export class QuorumStory {
     const voter = { clusterId: null, voterId, voterDirectoryId }
     const isVoter = leader.voters.some(({ id }) => id === voterId)
     if (isVoter) this.#removedIds.add(voterId)
-    else this.#addingIds.push(voterId)
     const answering = isVoter
       ? leader.answer(removeRaftVoterApi, voter)
       : leader.answer(addRaftVoterApi, {
@@ -143,7 +140,6 @@ export class QuorumStory {
           ackWhenCommitted: this.#random.chance(0.5),
         })
     void answering.then(({ errorCode }) => {
-      if (!isVoter) this.#addingIds.splice(this.#addingIds.indexOf(voterId), 1)
       if (errorCode === 0) this.#changeCount += 1
     })
   }
