@@ -125,6 +125,8 @@ export class LogModel {
   #nextNumber = 0
   /** Appends with an unknown outcome that recovery did not find. They may be below the log start offset. */
   readonly #unread: ModelBatch[] = []
+  /** The batches that `forgetAll` dropped. They return if a restart loses a log start offset that was never durable. */
+  #forgotten: KnownBatch[] = []
 
   constructor(identity: { topic: string; topicId: string; partition: number; config: LogConfig }) {
     this.topic = identity.topic
@@ -232,6 +234,12 @@ export class LogModel {
     }
     // A truncated batch restored by a power loss replaces the batches written at its offsets since.
     if (isUndone) this.cut(baseOffset)
+    const returned = this.#forgotten.find((each) => each.baseOffset === baseOffset && this.#isSame(each, view))
+    noteSituation('emptied-log-loses-its-start-offset', returned !== undefined)
+    if (returned !== undefined) {
+      this.batches.splice(this.indexAt(baseOffset), 0, returned)
+      return returned
+    }
     const waiting = this.pending.some((each) => this.#isSame(each, view)) ? this.pending : this.doubtful
     const index = waiting.findIndex((each) => this.#isSame(each, view))
     const batch = waiting[index]
@@ -306,6 +314,7 @@ export class LogModel {
     // Compaction keeps each producer's last batch. If that batch is truncated, the previous one may already be gone.
     if (this.wasCompacted && kept >= 0) for (const { producerId } of this.batches) this.forgetful.add(producerId)
     if (kept >= 0) this.batches.length = kept
+    this.#forgotten = this.#forgotten.filter(({ lastOffset }) => lastOffset < endOffset)
     this.end = Math.min(this.end, endOffset)
     this.durableEnd = Math.min(this.durableEnd, endOffset)
   }
@@ -322,6 +331,7 @@ export class LogModel {
   /** Forgets all batches and marks their producers' state as unknown. */
   forgetAll(): void {
     for (const { producerId } of this.batches) if (producerId >= 0) this.forgetful.add(producerId)
+    this.#forgotten.push(...this.batches)
     this.batches = []
     this.hasForgotten = true
   }
