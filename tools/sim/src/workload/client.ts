@@ -1,5 +1,6 @@
 import { SimulatedBroker } from '@ottla/broker/testing'
 import { Client, succeeded } from '@ottla/client'
+import { noteSituation } from '@ottla/platform'
 import type { World } from '@ottla/platform/simulated'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { type ClientPlan, drawClientPlan } from './client/client-plan.ts'
@@ -90,7 +91,13 @@ async function play({ world, plan, broker, written }: Scene): Promise<void> {
   await world.sleep(200)
   isEnding = true
   await work
-  written.check(await readAll(clientOn('reader'), plan.partitionCount))
+  const reader = clientOn('reader')
+  // As in Kafka, the coordinator confirms a commit before it writes the markers that make the records readable.
+  while ((await reader.admin.transactions.list({ states: ['PrepareCommit'] })).length > 0) {
+    noteSituation('last-commit-awaits-its-markers')
+    await world.sleep(100)
+  }
+  written.check(await readAll(reader, plan.partitionCount))
 }
 
 async function readAll(client: Client, partitionCount: number): Promise<{ offset: number; value: string }[][]> {
