@@ -95,6 +95,18 @@ it('names the seed of a reused step', async () => {
   expect((await run({ suites })).lines[0]).toBe(`reused  one: ${step('"$SEED"')} (SEED=${order})`)
 })
 
+it('repeats a failed step with its seed until it has passed with that seed', async () => {
+  const { clone, run } = createClone()
+  const suites = [{ name: 'one', steps: [`${step('"$SEED"')} && test -z "$BREAKS"`] }]
+  const { order: seed } = await run({ suites }, { BREAKS: 'yes' })
+  expect(await run({ suites }, { BREAKS: 'yes' })).toMatchObject({ code: 1, order: seed })
+  expect((await run({ suites, reuses: false })).order).not.toBe(seed)
+  expect(await run({ suites })).toMatchObject({ code: 0, order: seed })
+  expect(await run({ suites })).toMatchObject({ code: 0, order: '' })
+  clone.write({ [`tools/${seed}`]: '' })
+  expect((await run({ suites })).order).not.toBe(seed)
+})
+
 it.runIf(process.platform === 'linux')('ends a detached server when its step times out', async () => {
   const { clone, run, isServerAlive } = createClone()
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })

@@ -109,13 +109,15 @@ async function runOrReuse(
   const title = `${suite.name}: ${command}`
   const input = suite.needs === undefined ? '' : run[suite.needs]!
   const step = { name: command, variant: input }
-  const pass = run.reuses && suite.inputs !== 'own' ? store.find(step) : undefined
+  // With a new seed, a step that has failed would most likely pass without a fix.
+  const failedSeed = run.reuses ? store.readFailedSeed(step) : undefined
+  const pass = run.reuses && suite.inputs !== 'own' && failedSeed === undefined ? store.find(step) : undefined
   if (pass !== undefined) {
     results.reused++
     return print(`reused  ${title}${pass.seeds?.length ? ` (${pass.seeds.join('; ')})` : ''}`)
   }
 
-  const seed = String(randomInt(1_000_000_000))
+  const seed = failedSeed ?? String(randomInt(1_000_000_000))
   const seeds = command.includes('SEED') ? [`SEED=${seed}`] : []
   const logs = join(root, 'node_modules/.cache/ottla/release-logs')
   const log = join(logs, `${suite.name}-${suite.steps.indexOf(command) + 1}.log`)
@@ -146,7 +148,9 @@ async function runOrReuse(
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n')
   const retries = lines.filter((line) => line.startsWith('retried: ')).map((line) => line.slice('retried: '.length))
   results.retries.push(...retries)
-  if (failure !== undefined || retries.length > 0) store.forget(step)
+  const isClean = failure === undefined && retries.length === 0
+  if (!isClean) store.forget(step)
+  if (seeds.length > 0) store.noteSeed(step, seed, isClean)
   if (failure !== undefined) {
     results.failures.push(`${title} (${[failure, ...seeds].join(', ')})`)
     return print(

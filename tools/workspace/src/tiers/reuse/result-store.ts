@@ -81,7 +81,7 @@ export class ResultStore {
       .map(([name, value]) => [name, name in SERVERS ? Boolean(value) : value])
     this.#environment = JSON.stringify([version, platform, arch, process.getuid?.(), variables.sort()])
     this.#commonInputs = [...this.inputs.files].filter((file) => COMMON_FILES.test(file)).map((file) => `file ${file}`)
-    for (const name of ['passes', 'durations']) {
+    for (const name of ['passes', 'durations', 'failed-seeds']) {
       mkdirSync(join(folder, name), { recursive: true })
       for (const { path, usedMs } of listByAge(join(folder, name))) {
         if (usedMs < Date.now() - UNUSED_MS_MAX) rmSync(path, { recursive: true, force: true })
@@ -143,12 +143,24 @@ export class ResultStore {
 
   /** Returns how long the step took last time, whatever its inputs and its result were. */
   readSeconds(step: Step): number | undefined {
-    const path = this.#locateDuration(step)
+    const path = this.#locateIn('durations', step)
     return existsSync(path) ? Number(readFileSync(path, 'utf8')) : undefined
   }
 
   writeSeconds(step: Step, seconds: number): void {
-    replaceFile(this.#locateDuration(step), seconds.toFixed(2))
+    replaceFile(this.#locateIn('durations', step), seconds.toFixed(2))
+  }
+
+  /** Returns the seed with which the step has failed, and has not passed since. */
+  readFailedSeed(step: Step): string | undefined {
+    const path = this.#locateIn('failed-seeds', step)
+    return existsSync(path) ? readFileSync(path, 'utf8') : undefined
+  }
+
+  noteSeed(step: Step, seed: string, hasPassed: boolean): void {
+    const path = this.#locateIn('failed-seeds', step)
+    if (!hasPassed) replaceFile(path, seed)
+    else if (this.readFailedSeed(step) === seed) rmSync(path, { force: true })
   }
 
   #keyOf(pass: Pass): string {
@@ -159,8 +171,8 @@ export class ResultStore {
     return join(this.#folder, 'passes', hash(`${name}\0${variant}\0${this.#environment}`))
   }
 
-  #locateDuration({ name, variant }: Step): string {
-    return join(this.#folder, 'durations', hash(`${name}\0${variant}`))
+  #locateIn(folder: string, { name, variant }: Step): string {
+    return join(this.#folder, folder, hash(`${name}\0${variant}`))
   }
 }
 
