@@ -196,6 +196,7 @@ export class LogDirectoryState {
   /** Whether this is a `metadata.log.dir` that is not in `log.dirs`. The controller counts a replica there as offline. */
   isMetadataOnly = false
   readonly #disk: Disk
+  readonly #foundRecoveryPoints: CheckpointContent
   /** Undefined if the directory could not be read. */
   #properties: MetaProperties | undefined
   #syncing: Promise<void> | undefined
@@ -243,6 +244,7 @@ export class LogDirectoryState {
     this.#properties = identity.properties
     const logStartWriter = this.requires('tiered-storage') ? 'tiering' : 'unknown'
     const { recoveryPoints, logStartOffsets, highWatermarks } = found
+    this.#foundRecoveryPoints = recoveryPoints
     this.checkpointed = (topic, partition) => ({
       wasCleanShutdown: this.wasCleanShutdown,
       // The metadata log has no entry, and never a gap.
@@ -273,6 +275,18 @@ export class LogDirectoryState {
 
   get wasCleanShutdown(): boolean {
     return this.previousBrokerEpoch !== undefined
+  }
+
+  /**
+   * Whether the checkpoint that was found at startup can serve the next recovery. With too high an offset, that would not
+   * check the records that are appended below it. Without the file, it would keep the gaps that a power loss leaves.
+   */
+  get areRecoveryPointsCurrent(): boolean {
+    const found = this.#foundRecoveryPoints
+    if (!this.wasCleanShutdown || found === LOST_CHECKPOINT) return false
+    return [...this.logs].every(
+      ({ topic, partition, recoveryPoint }) => offsetIn(found, topic, partition) <= recoveryPoint,
+    )
   }
 
   /** The number of logs, including those being created, so that concurrent creations spread across directories. */

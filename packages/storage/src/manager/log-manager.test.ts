@@ -275,18 +275,34 @@ describe('logs', () => {
       expect(again.get(testTopicId, 0)).toMatchObject({ logEndOffset: 20, highWatermark: 20, recoveryPoint: 9 })
     }))
 
-  test('that end below their checkpointed recovery point lower it before any append', () =>
+  test.each(['crash', 'clean stop'])(
+    'that end below their recovery point after a %s lower it before any append',
+    (ending) =>
+      inWorld(async (node) => {
+        const first = await started(node)
+        const { directory } = await create(first, 0)
+        await first.shutdown({ brokerEpoch: 1 })
+        const path = `${directory}/recovery-point-offset-checkpoint`
+        const { disk } = node.platform
+        if (ending === 'crash') await disk.remove(`${directory}/.kafka_cleanshutdown`)
+        await replaceFile(disk, directory, 'recovery-point-offset-checkpoint', '0\n1\nt 0 1000\n')
+        const again = await started(node)
+        expect(again.get(testTopicId, 0)).toMatchObject({ logEndOffset: 0, recoveryPoint: 0 })
+        expect(textOf(node, path)).toBe('0\n1\nt 0 0\n')
+      }),
+  )
+
+  test('keep no gap from a power loss soon after a clean start without recovery points', () =>
     inWorld(async (node) => {
-      const first = await started(node)
-      const { directory } = await create(first, 0)
-      await first.shutdown({ brokerEpoch: 1 })
-      const path = `${directory}/recovery-point-offset-checkpoint`
-      const { disk } = node.platform
-      await disk.remove(`${directory}/.kafka_cleanshutdown`)
-      await replaceFile(disk, directory, 'recovery-point-offset-checkpoint', '0\n1\nt 0 1000\n')
-      const again = await started(node)
-      expect(again.get(testTopicId, 0)).toMatchObject({ logEndOffset: 0, recoveryPoint: 0 })
-      expect(textOf(node, path)).toBe('0\n1\nt 0 0\n')
+      await (await started(node)).shutdown({ brokerEpoch: 1 })
+      for (const directory of ['/a', '/b']) node.disk.volume.remove(`${directory}/recovery-point-offset-checkpoint`)
+      const log = await create(await started(node), 0)
+      log.setConfig({ ...testLogConfig, segmentSizeBytes: 1_000 })
+      for (const _ of [0, 1]) await log.append(testBatch(1, { valueBytes: 600 }), fromClient)
+      node.restart()
+      // The power loss took the first segment's record, but not the second's.
+      await replaceFile(node.platform.disk, log.path, '00000000000000000000.log', '')
+      expect((await started(node)).get(testTopicId, 0)!.logEndOffset).toBe(0)
     }))
 
   test.each([

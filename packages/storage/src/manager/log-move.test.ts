@@ -568,7 +568,7 @@ it.each([2, 3])('moves an open transaction that began before the log start offse
 it.each(['crash', 'clean stop'])(
   'keeps the gaps of a formerly compacted log if its recovery point is lost after a %s',
   async (ending) => {
-    await new World(1).runOn('n', async (node, world) => {
+    await new World(1).runOn('n', async (node) => {
       const manager = await started(node)
       const log = await logIn(manager, '/a')
       log.setConfig({ ...config, isCompacted: true })
@@ -580,7 +580,6 @@ it.each(['crash', 'clean stop'])(
       for (const _ of ['without the checkpoint', 'with a new one']) {
         node.restart()
         expect((await started(node)).get(testTopicId, 0)!.logEndOffset).toBe(21)
-        if (ending === 'clean stop') await world.sleep(120_000)
         node.crash()
       }
     })

@@ -280,9 +280,7 @@ export class LogOpener {
       }
       progress.opened += 1
     })
-    // Recovery may have truncated a log below its checkpointed recovery point. Lower the checkpoint, or the next
-    // recovery would not check records that are later appended below the old recovery point.
-    if (!directory.wasCleanShutdown && directory.failure === undefined) {
+    if (!directory.areRecoveryPointsCurrent && directory.failure === undefined) {
       await this.#background.run(directory, directory.recoveryPoints.write())
     }
   }
