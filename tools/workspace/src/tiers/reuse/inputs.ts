@@ -202,8 +202,9 @@ function describeContent(path: string): string {
   return status === undefined ? 'absent' : 'directory'
 }
 
-/** A new version of an installed file has another size or time. */
+/** A file's time would differ on each new machine, and void the results that a workflow restores there. */
 function describeVersion(path: string): string {
   const status = statFile(path)
-  return status === undefined ? 'absent' : `${realpathSync(path)} ${status.size} ${status.mtimeMs}`
+  if (status === undefined) return 'absent'
+  return `${realpathSync(path)} ${status.isFile() ? hash(readFileSync(path)) : status.mtimeMs}`
 }

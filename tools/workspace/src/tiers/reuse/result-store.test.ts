@@ -1,5 +1,5 @@
 // @module-tag tools
-import { readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { readdirSync, rmSync, utimesSync, writeFileSync } from 'node:fs'
 import { availableParallelism } from 'node:os'
 import { join } from 'node:path'
 import { buildSync } from 'esbuild'
@@ -239,6 +239,24 @@ it('stores a pass while other files still run', async () => {
   const poll = `expect.poll(() => fs.readdirSync(${passes}), { timeout: 200_000 }).toHaveLength(1)`
   clone.write({ [fileOf('b')]: `${HEAD}it('waits', () => ${poll}, 250_000)` })
   expect(await clone.runTests({ members })).toEqual(['2 passed, 0 failed, 0 skipped'])
+})
+
+it('reuses a pass after its program was installed again, unless the program has changed', () => {
+  using clone = new TemporaryClone({})
+  const program = join(clone.storeFolder, 'server')
+  const step = { name: 'step', variant: '' }
+  const store = clone.openStore()
+  const install = (content: string, seconds: number) => {
+    writeFileSync(program, content)
+    utimesSync(program, seconds, seconds)
+  }
+  install('version 1', 1000)
+  store.add(step, { inputs: [`program ${program}`], count: 1 })
+  store.flush()
+  install('version 1', 2000)
+  expect(clone.openStore().find(step)).toBeDefined()
+  install('version 2', 1000)
+  expect(clone.openStore().find(step)).toBeUndefined()
 })
 
 it('repeats for another server only the steps that have started it, or a shell', () => {
