@@ -39,7 +39,7 @@ function beforePacking(manifest, folder) {
         }
       : {
           ...(hasCached && { module: filesOf('esm', entry), bun: filesOf('esm', entry) }),
-          // Node 20.19+ and Bun use the ES modules for both `import` and `require`, so each class is loaded only once.
+          // Node.js and Bun use the ES modules for both `import` and `require`, so each class is loaded only once.
           'module-sync': nodeFilesOf(entry),
           bun: filesOf('esm', entry),
           import: nodeFilesOf(entry),

@@ -37,8 +37,8 @@ function findCompiled(source: string): string | undefined {
 }
 
 /**
- * Gives the filter's worker thread a JavaScript build. The thread loads its module by `import.meta.url`, and Node 20
- * cannot load TypeScript.
+ * Gives the filter's worker thread a JavaScript build. The thread loads its module by `import.meta.url`, and that
+ * module's packages resolve to their builds.
  */
 const filterThread: Plugin = {
   name: 'filter thread',
@@ -76,8 +76,6 @@ export default defineConfig({
     env: {
       // The tests of tools/mutate run vitest on changed sources, which must not be replaced by their compiled files.
       OTTLA_TEST_COMPILED: '',
-      // The apps' bundles set this too, because they contain a version of the SDK that supports Node 20.
-      AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED: 'true',
     },
     execArgv: SHORT_RUN_NODE_FLAGS,
     setupFiles: ['tools/workspace/src/compare-bytes.ts', 'tools/workspace/src/allow-thread-listeners.ts'],

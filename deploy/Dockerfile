@@ -4,8 +4,8 @@
 #
 # Targets: broker, connect, schema-registry, rest-proxy, sql, console, and platform (all of them in one container; the default).
 
-# Any Debian image with Node.js 20.19 or later, and npm. Azure's packages support only Node.js 22 and later.
-ARG NODE_IMAGE=node:24-bookworm-slim
+# Any Debian image with Node.js 26 or later, and npm.
+ARG NODE_IMAGE=node:26-bookworm-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /source

@@ -15,10 +15,6 @@ concurrency:
 
 jobs:
   both-tiers:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 24]
     runs-on: ubuntu-latest
     timeout-minutes: 75
     steps:
@@ -28,7 +24,10 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25 }
+      - uses: actions/setup-python@v5
       - uses: mamba-org/setup-micromamba@v2
       # .ci/run installs Debian's packages only as root.
       - run: sudo env "PATH=$PATH" bash .ci/run
@@ -44,29 +43,21 @@ jobs:
       - run: pnpm audit --audit-level high
 
   first-tier-on-macos:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 24]
     runs-on: macos-latest
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: npm test
 
   smoke-test-on-windows:
-    strategy:
-      fail-fast: false
-      matrix:
-        node: [20, 24]
     runs-on: windows-latest
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: ${{ matrix.node }}
+          node-version: 26
       - run: node tools/workspace/try-platform.mjs here

@@ -15,7 +15,7 @@ permissions:
   contents: read
 
 env:
-  BASE_IMAGE: docker.io/library/node:24-bookworm-slim
+  BASE_IMAGE: docker.io/library/node:26-bookworm-slim
 
 jobs:
   list:
@@ -27,7 +27,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - id: list
         run: |
           suites=$(npm run --silent test:release -- --list --base-image "$BASE_IMAGE")
@@ -51,7 +51,13 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
+      - uses: actions/setup-java@v4
+        with: { distribution: temurin, java-version: 25 }
+      - uses: actions/setup-python@v5
+      - uses: actions/setup-go@v5
+        with: { go-version-file: tools/bench/drivers/franz/go.mod }
+      - run: rustup update stable
       - uses: mamba-org/setup-micromamba@v2
       - uses: actions/cache/restore@v4
         with:
@@ -81,6 +87,6 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - run: docker build -f deploy/Dockerfile --target broker -t ottla/broker:8.0.0 .
       - run: bash tools/end-to-end/run-testcontainers.sh ${{ matrix.language }}

@@ -29,7 +29,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - name: Check the tag
         run: |
           version=$(node --print "require('./package.json').version")
@@ -56,7 +56,7 @@ jobs:
       # Trusted publishing needs npm 11.5.1 or later, which comes with this Node.js.
       - uses: actions/setup-node@v4
         with:
-          node-version: 24
+          node-version: 26
       - uses: actions/download-artifact@v4
         with: { name: tarballs, path: dist/tarballs }
       - name: Check the registry

@@ -88,14 +88,12 @@ export async function bundleApp(folderUrl, bundles) {
       chunkNames: `${chunks}/[name]-[hash]`,
       ...form,
       platform: 'node',
-      target: 'node20.19',
+      target: 'node26',
       // The MongoDB driver loads the last two only for logins that need them, if the operator has installed them.
       external: [...Object.keys(manifest.dependencies), 'kerberos', '@aws-sdk/credential-providers'],
       alias,
       plugins: format === 'cachedScript' ? [separateS3Sdk] : [],
       define: {
-        // The AWS SDK warns that its future versions need a newer Node, which does not concern the bundled version.
-        'process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED': '"true"',
         OTTLA_VERSION: JSON.stringify(manifest.version),
         ...(page && { OTTLA_CONSOLE_FILES: JSON.stringify(JSON.stringify(page.files)) }),
         ...define,

@@ -15,7 +15,7 @@ import { build, transform } from 'esbuild'
 import { findPrebundle } from './prebundle.mjs'
 import { root } from './workspace.mjs'
 
-const NODE = { bundle: true, platform: 'node', target: 'node20.19', legalComments: 'none', write: false }
+const NODE = { bundle: true, platform: 'node', target: 'node26', legalComments: 'none', write: false }
 /** How many processes add the functions that they have compiled to the cache. The first may use only a few features. */
 const LEARNING_RUNS = 2
 

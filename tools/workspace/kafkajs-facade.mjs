@@ -57,7 +57,7 @@ async function toCommonJs(source) {
     loader: 'ts',
     format: 'cjs',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     footer,
   })
   return code.replace(/(?<=require\(")\.[^"]+/g, publishedName)

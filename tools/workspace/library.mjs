@@ -88,7 +88,7 @@ const { outputFiles, metafile } = await build({
   splitting: true,
   chunkNames: 'shared/[name]-[hash]',
   platform: 'node',
-  target: 'node20.19',
+  target: 'node26',
   format: 'esm',
   packages: 'external',
   plugins: [fewerModules],
@@ -145,7 +145,7 @@ async function toCommonJs(text) {
     sourcefile: 'module.mjs',
     format: 'cjs',
     platform: 'node',
-    target: 'node20.19',
+    target: 'node26',
     // jest does not support `import()` without a flag.
     supported: { 'dynamic-import': false },
     define: { 'import.meta.url': 'moduleUrl' },

@@ -1,6 +1,6 @@
 /**
  * `run-generator.mjs FILE [ARGS]` runs a TypeScript file in a package's `codegen` directory. The file exports
- * `main(root, args)`, which returns the exit code. It is bundled first, because Node 20 cannot run TypeScript.
+ * `main(root, args)`, which returns the exit code. It is bundled first, so that it runs from the sources without a build.
  */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -24,7 +24,7 @@ try {
     bundle: true,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     conditions: ['source'],
     // Every package can import the root's dependencies, and bundling them would take most of the time.
     external: Object.keys({ ...dependencies, ...devDependencies }),

@@ -35,15 +35,14 @@ const SIGNALLED = 128
 
 /** Exits with a one-line message if the Node version is too old. */
 export function requireNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number)
-  if (major > 20 || (major === 20 && minor >= 19)) return
-  console.error(`Ottla needs Node.js 20.19 or later; this is ${process.versions.node} (${process.execPath}).`)
+  if (Number.parseInt(process.versions.node, 10) >= 26) return
+  console.error(`Ottla needs Node.js 26 or later; this is ${process.versions.node} (${process.execPath}).`)
   process.exit(1)
 }
 
-/** Returns the command for the pinned pnpm version: from the PATH if the version matches, otherwise through npm. */
-export function pnpmCommand() {
-  const version = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).packageManager.split('@')[1]
+/** Returns the command for the pnpm version that a checkout pins: from the PATH if that matches, otherwise through npm. */
+export function pnpmCommand(checkout = root) {
+  const version = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).packageManager.split('@')[1]
   if (findPnpmVersion() === version) return ['pnpm']
   return ['npm', 'exec', '--yes', '--prefer-offline', '--loglevel=error', `--package=pnpm@${version}`, '--', 'pnpm']
 }

@@ -18,15 +18,13 @@ import { limitNetworkThreads, observeNetworkThreads } from './network-threads.ts
 it.each([
   ['auto', {}, 7],
   ['auto', { countCores: () => 2 }, 'two cores'],
-  ['auto', { nodeMajor: 20 }, 'Node.js 20'],
   ['auto', { isSupervised: true }, 'ottla node start'],
-  ['on', { nodeMajor: 20, isSupervised: true, countCores: () => 2 }, 2],
+  ['on', { isSupervised: true, countCores: () => 2 }, 2],
   ['on', { platform: 'darwin' }, 'Linux'],
   ['off', {}, 'off'],
 ])('limits the threads in the mode %s on %o', (mode, machine, expected) => {
   const limit = limitNetworkThreads(mode, {
     platform: 'linux',
-    nodeMajor: 24,
     isSupervised: false,
     countCores: () => 8,
     ...machine,

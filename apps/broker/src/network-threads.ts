@@ -6,20 +6,15 @@ import { availableCores, ThreadedNetwork } from '@ottla/platform/node'
 
 interface Machine {
   readonly platform: string
-  readonly nodeMajor: number
   readonly isSupervised: boolean
   readonly countCores: () => number
 }
 
 /** Returns the most network threads that the broker may start, or the reason why it has none. */
-export function limitNetworkThreads(
-  mode: string,
-  { platform, nodeMajor, isSupervised, countCores }: Machine,
-): number | string {
+export function limitNetworkThreads(mode: string, { platform, isSupervised, countCores }: Machine): number | string {
   if (mode === 'off') return 'network.threads.mode is off'
   if (platform !== 'linux') return 'network threads need Linux'
   if (mode === 'on') return countCores()
-  if (nodeMajor < 22) return 'network threads cost too much CPU time on Node.js 20'
   if (isSupervised) return 'ottla node start gives the other cores to other brokers'
   const cores = countCores()
   return cores > 2 ? cores - 1 : 'network threads need more than two cores'
@@ -33,7 +28,6 @@ export function createThreadedNetwork(
 ): ThreadedNetwork | undefined {
   const machine = {
     platform: process.platform,
-    nodeMajor: Number.parseInt(process.versions.node, 10),
     isSupervised,
     countCores: availableCores,
   }

@@ -5,9 +5,8 @@ const { existsSync } = require('node:fs')
 const { basename } = require('node:path')
 const { pathToFileURL } = require('node:url')
 
-const [major, minor] = process.versions.node.split('.').map(Number)
-if (major < 20 || (major === 20 && minor < 19)) {
-  console.error(`ottla needs Node.js 20.19 or later; this is ${process.versions.node} (${process.execPath}).`)
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(`ottla needs Node.js 26 or later; this is ${process.versions.node} (${process.execPath}).`)
   process.exit(1)
 }
 
@@ -45,7 +44,6 @@ function runBundle() {
   if (isBroker || isQuick) {
     require('../dist/cached-script.cjs').runScript(bundle, args)
   } else {
-    // Node 22 and later cache compiled code between runs.
     require('node:module').enableCompileCache?.()
     void import(bundle.href).then(({ main }) => main(args))
   }

@@ -56,7 +56,7 @@ function hasUserFlag(names: RegExp): boolean {
 const OLD_FLAGS = /-heap-growing-percent/
 const PRETENURING_FLAGS = /-allocation-site-pretenuring/
 const YOUNG_FLAGS = /-semi-space-/
-/** The limit of Node.js 20. The young generation has two semi-spaces. */
+/** The young generation has two semi-spaces. */
 const SEMI_SPACE_BYTES_MAX = 16 * 1024 * 1024
 /** V8's default. */
 const SEMI_SPACE_FACTOR = 2

@@ -1,7 +1,7 @@
 import fs from 'node:fs'
 import os from 'node:os'
 
-// The task module of the tests: plain JavaScript, because worker threads of Node 20 load no TypeScript.
+// The task module of the tests.
 export const tasks = {
   sum: (bytes) => bytes.reduce((sum, value) => sum + value, 0),
   fill: ({ count, value }, transfer) => {

@@ -1,4 +1,4 @@
-// Bundles a script, such as the generator, together with the schema files, because Node 20 cannot run TypeScript.
+// Bundles a script, such as the generator, together with the schema files.
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
@@ -23,7 +23,7 @@ export async function importWithSchema(file) {
   try {
     const outfile = join(folder, 'codegen.mjs')
     const stdin = { contents, resolveDir: codegen, loader: 'ts' }
-    await build({ stdin, outfile, bundle: true, platform: 'node', format: 'esm', target: 'node20' })
+    await build({ stdin, outfile, bundle: true, platform: 'node', format: 'esm', target: 'node26' })
     return await import(pathToFileURL(outfile).href)
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -13,8 +13,8 @@ import {
 expect.extend(matchers)
 
 declare module 'vitest' {
-  // biome-ignore lint/suspicious/noExplicitAny: must repeat vitest's own type parameter
-  interface Assertion<T = any> extends KafkaMatchers {}
+  // The type parameters differ between versions of vitest. All have defaults, so they can be left out.
+  interface Assertion extends KafkaMatchers {}
 }
 
 /**

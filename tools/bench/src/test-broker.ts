@@ -118,7 +118,7 @@ async function installedProject(files: number): Promise<string> {
   }
   await run(workspaceFolder(), 'pnpm', ['--filter-prod', '@ottla/testing...', 'pack', '--pack-destination', tarballs])
   const packed = readdirSync(tarballs).map((name) => join(tarballs, name))
-  await run(project, 'npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', 'vitest@4', ...packed])
+  await run(project, 'npm', ['install', '--no-audit', '--no-fund', '--prefer-offline', 'vitest@5', ...packed])
   return project
 }
 

@@ -45,7 +45,7 @@ function startKafkaJs(library: string): Promise<ForeignClient> {
   return DriverClient.start({ name: library, file: process.execPath, args: [driver('kafkajs.mjs'), library] })
 }
 
-const platformaticPackages = ['node@24', '@platformatic/kafka@2.15.0']
+const PLATFORMATIC = '@platformatic/kafka@2.15.0'
 
 let platformaticFolder: Promise<string> | undefined
 
@@ -54,19 +54,19 @@ async function startPlatformatic(): Promise<ForeignClient> {
   const folder = await platformaticFolder
   return DriverClient.start({
     name: 'platformatic',
-    file: join(folder, 'node_modules/.bin/node'),
+    file: process.execPath,
     args: [driver('platformatic.mjs')],
     env: { OTTLA_PLATFORMATIC: folder },
   })
 }
 
-/** Installs @platformatic/kafka and the newer Node that it requires into a cache folder, once. */
+/** Installs @platformatic/kafka into a cache folder, once. */
 async function bringPlatformatic(): Promise<string> {
-  const folder = cacheFolder('clients', platformaticPackages.join('+').replaceAll(/[@/]+/g, '-'))
-  if (existsSync(join(folder, 'node_modules/.bin/node')) && existsSync(join(folder, 'done'))) return folder
-  process.stderr.write(`Bringing ${platformaticPackages.join(' and ')} with npm into ${folder} (once)\n`)
-  const quiet = ['--no-audit', '--no-fund', '--loglevel=error', '--engine-strict=false']
-  const npm = await runProgram('npm', ['install', '--prefix', folder, ...quiet, ...platformaticPackages], {
+  const folder = cacheFolder('clients', PLATFORMATIC.replaceAll(/[@/]+/g, '-'))
+  if (existsSync(join(folder, 'done'))) return folder
+  process.stderr.write(`Bringing ${PLATFORMATIC} with npm into ${folder} (once)\n`)
+  const quiet = ['--no-audit', '--no-fund', '--loglevel=error']
+  const npm = await runProgram('npm', ['install', '--prefix', folder, ...quiet, PLATFORMATIC], {
     cwd: folder,
     timeoutMs: 300_000,
   }).catch((cause) => {

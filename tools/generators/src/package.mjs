@@ -15,7 +15,7 @@ export default async function generatePackage(tree, { name, layer, purpose }) {
     description: purpose,
     license: 'Apache-2.0',
     type: 'module',
-    engines: { node: '>=20.19.0' },
+    engines: { node: '>=26.0.0' },
     sideEffects: false,
     files: ['dist/esm', 'dist/cjs'],
     exports: { '.': { source: './src/index.ts', types: './dist/index.d.ts', default: './dist/index.js' } },

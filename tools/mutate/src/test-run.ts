@@ -172,7 +172,7 @@ function compile(mutations: readonly Mutation[]): Record<string, string> {
   const numbered = [...mutations.entries()]
   for (const [path, source] of new Map(mutations.map(({ path, source }) => [path, source]))) {
     const own = numbered.filter(([, mutation]) => mutation.path === path)
-    const { code } = transformSync(addSwitches(source, own), { loader: 'ts', target: 'node20', sourcefile: path })
+    const { code } = transformSync(addSwitches(source, own), { loader: 'ts', target: 'node26', sourcefile: path })
     const url = pathToFileURL(path.replace(/^(.*)\/src\/(.*)\.ts$/, '$1/dist/$2.js')).href
     modules[url] = code.replaceAll(/((?:from |import[ (])"\.[^"]*)\.ts"/g, '$1.js"')
   }

@@ -61,7 +61,7 @@ async function makeBundle(toolFolder, entry, bundle, list, splits) {
     absWorkingDir: toolFolder,
     bundle: true,
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     format: 'esm',
     conditions: ['source'],
     sourcemap: 'inline',

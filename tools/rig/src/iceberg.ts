@@ -40,7 +40,7 @@ export async function installTableEngines(): Promise<string> {
   const python = join(directory, 'bin/python')
   if (existsSync(join(directory, 'bin/pyiceberg'))) return python
   await runProgram('python3', ['-m', 'venv', directory])
-  const packages = ['chdb==4.6.0', 'pyspark==3.5.10', 'pyiceberg[pyarrow]==0.12.0', 'boto3']
+  const packages = ['chdb==4.6.0', 'pyspark==4.1.*', 'pyiceberg[pyarrow]==0.12.0', 'boto3']
   const { code, stderr } = await runProgram(python, ['-m', 'pip', 'install', '--quiet', '--no-compile', ...packages], {
     timeoutMs: 900_000,
   })

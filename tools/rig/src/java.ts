@@ -10,18 +10,18 @@ export interface JavaTools {
   version: string
 }
 
-/** Finds Java 17 or later in JAVA_HOME or on the PATH. Throws if there is none. */
+/** Finds Java 25 or later in JAVA_HOME or on the PATH. Throws if there is none. */
 export async function findJava(): Promise<JavaTools> {
   const home = process.env.JAVA_HOME
   const java = home === undefined ? 'java' : join(home, 'bin', 'java')
   const answer = await runProgram(java, ['-version']).catch((cause) => {
-    throw new ToolError('Java is not installed (a JDK 17 or later is needed to run Apache Kafka and its clients)', {
+    throw new ToolError('Java is not installed (a JDK 25 or later is needed to run Apache Kafka and its clients)', {
       cause,
     })
   })
   const version = /version "(\d+)[^"]*"/.exec(answer.stderr)?.[1]
-  if (version === undefined || Number(version) < 17) {
-    throw new ToolError(`Java ${version ?? '(unknown)'} is too old: Apache Kafka needs 17 or later`)
+  if (version === undefined || Number(version) < 25) {
+    throw new ToolError(`Java ${version ?? '(unknown)'} is too old: the tests need 25 or later`)
   }
   return { java, version }
 }
@@ -106,7 +106,8 @@ export function flinkJars(version: string, connectorVersion: string): Promise<st
   )
 }
 
-export const ICEBERG_VERSION = '1.10.1'
+export const ICEBERG_VERSION = '1.12.0'
+const HADOOP = ['api', 'runtime'].map((part) => ['org.apache.hadoop', `hadoop-client-${part}`, '3.5.0'])
 
 /** Returns the directory with Apache Iceberg's reader, its REST catalog and its Connect sink. */
 export function icebergJars(): Promise<string> {
@@ -116,15 +117,18 @@ export function icebergJars(): Promise<string> {
     // The servlet of the REST catalog is published with the tests.
     ['org.apache.iceberg', 'iceberg-core', ICEBERG_VERSION, 'tests'],
     ['org.eclipse.jetty', 'jetty-servlet', '11.0.24'],
-    ['org.xerial', 'sqlite-jdbc', '3.50.3.0'],
-    ...['api', 'runtime'].map((part) => ['org.apache.hadoop', `hadoop-client-${part}`, '3.4.1']),
+    ['org.xerial', 'sqlite-jdbc', '3.55.0.0'],
+    ...HADOOP,
   ])
 }
 
-/** Returns the directory with Iceberg's plug-in for Spark 3.5. */
+/** Returns the directory with Iceberg's plug-in for Spark 4.1, and a Hadoop that runs on Java 25, which Spark's own does not. */
 export function icebergSparkJars(): Promise<string> {
-  const dependency = ['org.apache.iceberg', 'iceberg-spark-runtime-3.5_2.12', ICEBERG_VERSION]
-  return download(join(cacheFolder('iceberg', ICEBERG_VERSION), 'spark'), "Iceberg's plug-in for Spark", [dependency])
+  const dependency = ['org.apache.iceberg', 'iceberg-spark-runtime-4.1_2.13', ICEBERG_VERSION]
+  return download(join(cacheFolder('iceberg', ICEBERG_VERSION), 'spark'), "Iceberg's plug-in for Spark", [
+    dependency,
+    ...HADOOP,
+  ])
 }
 
 /** Returns the directory with the archive of an OpenSearch server without plug-ins. */

@@ -6,7 +6,6 @@ export const SHORT_RUN_NODE_FLAGS = [
   '--single-threaded-gc',
   // A later test file would compile the discarded functions again.
   '--no-flush-bytecode',
-  // Most functions do not run long enough to pay for their optimization, so it starts six times later than by default.
-  // Later versions of Node lack that flag, and optimize without inlining instead.
-  process.version.startsWith('v20.') ? '--interrupt-budget=400000' : '--no-turbo-inlining',
+  // Most functions do not run long enough to pay for their optimization, and inlining is the costly part.
+  '--no-turbo-inlining',
 ]

@@ -62,7 +62,7 @@ function upToDate(): Promise<void> {
 interface BuildScript {
   bundleProgram(): Promise<void>
   compile(projects: readonly string[], flags: readonly string[]): Promise<number>
-  pnpmCommand(): [string, ...string[]]
+  pnpmCommand(checkout?: string): [string, ...string[]]
 }
 
 export function loadBuildScript(): Promise<BuildScript> {

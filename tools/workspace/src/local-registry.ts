@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { adopt, cacheFolder } from '@ottla/rig'
 import { npmInstall } from './published-package.ts'
 
-/** This is the last minor version that runs on Node 20. It has hundreds of dependencies, so the workspace omits it. */
-const VERDACCIO_VERSION = '6.8.0'
+/** Verdaccio has hundreds of dependencies, so the workspace omits it. */
+const VERDACCIO_VERSION = '6.10.4'
 
 /** Verdaccio's own command cannot report a port that the system chose. */
 const SERVER = `require('verdaccio').runServer(process.argv[1]).then((server) => {

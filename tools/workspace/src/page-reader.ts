@@ -15,7 +15,7 @@ export const CLIENT_PAGES = [
 const BLOCK_TIMEOUT_MS = 240_000
 /** The exit codes of a command that Ctrl-C has stopped cleanly. */
 const STOPPED = [0, 130]
-const TSC = 'tsc --ignoreConfig --module NodeNext --target ES2023 --types node --strict --skipLibCheck'
+const TSC = 'tsc --ignoreConfig --module NodeNext --target ES2025 --types node --strict --skipLibCheck'
 
 /** Follows a page as a reader does: writes its files and runs its commands in order, and compares their output. */
 export class PageReader {

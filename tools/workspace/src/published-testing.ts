@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { runProgram, workspaceFolder } from '@ottla/rig'
 import { addFromClone, npmInstall } from './published-package.ts'
 
-const beside = 'vitest@4 jest@30 mocha@11 bun@1 kafkajs@2 typescript@5.9 @types/node@20 @types/jest@30'.split(' ')
+const beside = 'vitest@5 jest@30 mocha@11 bun@1 kafkajs@2 typescript@5.9 @types/node@26 @types/jest@30'.split(' ')
 const tsc = 'tsc --noEmit --strict --target es2022 --lib esnext,dom'
 
 /**
@@ -13,8 +13,7 @@ const tsc = 'tsc --noEmit --strict --target es2022 --lib esnext,dom'
  */
 const runs: Readonly<Record<string, string>> = {
   vitest: 'vitest run in-vitest',
-  // Only the first test runs, because a VM context of Node 20 has no `Symbol.asyncDispose`.
-  'vitest in a VM context': 'vitest run in-vitest --pool=vmForks -t file',
+  'vitest in a VM context': 'vitest run in-vitest --pool=vmForks',
   jest: 'jest --testMatch **/in-jest.cjs',
   mocha: 'mocha in-mocha.cjs',
   'node:test': 'node --test in-node.mjs',

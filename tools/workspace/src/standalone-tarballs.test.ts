@@ -1,7 +1,7 @@
 // @module-tag release
 import { copyFileSync, cpSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { delimiter, dirname, join } from 'node:path'
+import { join } from 'node:path'
 import { BrokerProcess, freePort, ottla, runProgram, workspaceFolder } from '@ottla/rig'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { npmInstall } from './published-package.ts'
@@ -39,78 +39,62 @@ beforeAll(async () => {
   const packages = projects.flatMap(({ names }) => names.map((name) => `@ottla/${name}`))
   if (process.env.OTTLA_TARBALLS === undefined)
     await run(root, [...pack, ...packages], { npm_config_ignore_scripts: 'true' })
-  await npmInstall(folder, ['typescript@5.9', '@types/node@20'])
+  await npmInstall(folder, ['typescript@5.9', '@types/node@26'])
 }, TIMEOUT_MS)
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 describe.for([
-  { major: 20, ignoresScripts: false, typescript: 'TypeScript 5' },
-  { major: 24, ignoresScripts: true, typescript: "the workspace's TypeScript" },
-])(
-  'on Node.js $major, with ignore-scripts=$ignoresScripts',
-  { timeout: TIMEOUT_MS },
-  ({ major, ignoresScripts, typescript }) => {
-    let broker: BrokerProcess
-    let env: NodeJS.ProcessEnv
+  { ignoresScripts: false, typescript: 'TypeScript 5' },
+  { ignoresScripts: true, typescript: "the workspace's TypeScript" },
+])('with ignore-scripts=$ignoresScripts', { timeout: TIMEOUT_MS }, ({ ignoresScripts, typescript }) => {
+  let broker: BrokerProcess
+  let env: NodeJS.ProcessEnv
 
-    beforeAll(async () => {
-      const node = await run(folder, [
-        'npm',
-        'exec',
-        '--yes',
-        `--package=node@${major}`,
-        '--',
-        'node',
-        '-p',
-        'process.execPath',
-      ])
-      broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
-      env = {
-        PATH: `${dirname(node)}${delimiter}${process.env.PATH}`,
-        BOOTSTRAP_SERVER: broker.bootstrap,
-        // Any request for a package of Ottla fails, even if the registry has it.
-        'npm_config_@ottla:registry': `http://127.0.0.1:${await freePort()}/`,
-        npm_config_prefer_offline: 'true',
-        npm_config_audit: 'false',
+  beforeAll(async () => {
+    broker = await BrokerProcess.launch(ottla(), { settings: { 'group.initial.rebalance.delay.ms': '0' } })
+    env = {
+      BOOTSTRAP_SERVER: broker.bootstrap,
+      // Any request for a package of Ottla fails, even if the registry has it.
+      'npm_config_@ottla:registry': `http://127.0.0.1:${await freePort()}/`,
+      npm_config_prefer_offline: 'true',
+      npm_config_audit: 'false',
+    }
+  }, TIMEOUT_MS)
+
+  afterAll(() => broker?.dispose())
+
+  describe.for(projects)('$names', ({ names, program, output, types }) => {
+    let project: string
+
+    test('installs and runs', async () => {
+      project = mkdtempSync(join(folder, 'project-'))
+      writeFileSync(join(project, 'package.json'), '{}')
+      writeFileSync(join(project, '.npmrc'), `ignore-scripts=${ignoresScripts}\n`)
+      for (const set of ['published-library', 'standalone'])
+        cpSync(join(root, 'tools/workspace/testdata', set), project, { recursive: true })
+      for (const name of names) {
+        const file = readdirSync(tarballs).find((one) => one.startsWith(`ottla-${name}-`))!
+        await run(project, ['npm', 'install', join(tarballs, file)], env)
       }
-      expect(await run(folder, ['node', '--version'], env)).toMatch(`v${major}.`)
-    }, TIMEOUT_MS)
+      expect(await run(project, ['node', program], env)).toBe(output)
 
-    afterAll(() => broker?.dispose())
-
-    describe.for(projects)('$names', ({ names, program, output, types }) => {
-      let project: string
-
-      test('installs and runs', async () => {
-        project = mkdtempSync(join(folder, 'project-'))
-        writeFileSync(join(project, 'package.json'), '{}')
-        writeFileSync(join(project, '.npmrc'), `ignore-scripts=${ignoresScripts}\n`)
-        for (const set of ['published-library', 'standalone'])
-          cpSync(join(root, 'tools/workspace/testdata', set), project, { recursive: true })
-        for (const name of names) {
-          const file = readdirSync(tarballs).find((one) => one.startsWith(`ottla-${name}-`))!
-          await run(project, ['npm', 'install', join(tarballs, file)], env)
-        }
-        expect(await run(project, ['node', program], env)).toBe(output)
-
-        if (names.length > 1) await run(project, ['npm', 'ci'], env)
-        await run(project, ['npm', 'ls', '--all'], env)
-        // This flag makes Node load the CommonJS builds, as jest does. The KafkaJS program also imports ES modules.
-        if (program !== 'use-kafkajs.cjs')
-          expect(await run(project, ['node', '--no-experimental-require-module', program], env)).toBe(output)
-      })
-
-      test(`has types for ${typescript}`, async () => {
-        const files = ['types.mts', 'types.cts']
-        for (const file of files) copyFileSync(join(project, types), join(project, file))
-        const flags = '--noEmit --strict --module nodenext --target es2022 --lib esnext --types node'.split(' ')
-        await run(
-          project,
-          [join(typescript === 'TypeScript 5' ? folder : root, 'node_modules/.bin/tsc'), ...flags, ...files],
-          env,
-        )
-      })
+      if (names.length > 1) await run(project, ['npm', 'ci'], env)
+      await run(project, ['npm', 'ls', '--all'], env)
+      // This flag makes Node load the CommonJS builds, as jest does. The KafkaJS program also imports ES modules.
+      if (program !== 'use-kafkajs.cjs')
+        expect(await run(project, ['node', '--no-experimental-require-module', program], env)).toBe(output)
     })
-  },
-)
+
+    test(`has types for ${typescript}`, async () => {
+      const files = ['types.mts', 'types.cts']
+      for (const file of files) copyFileSync(join(project, types), join(project, file))
+      const flags = '--noEmit --strict --module nodenext --target es2022 --lib esnext --types node'.split(' ')
+      await run(
+        project,
+        [join(typescript === 'TypeScript 5' ? folder : root, 'node_modules/.bin/tsc'), ...flags, ...files],
+        env,
+      )
+    })
+  })
+})

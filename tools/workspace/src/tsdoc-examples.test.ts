@@ -50,7 +50,7 @@ test('every @example in the TSDoc of the public libraries, and every marked bloc
   }
   for (const [file, code] of pageExamples()) writeFileSync(join(project, file), code)
   const compilerOptions = {
-    target: 'ES2023',
+    target: 'ES2025',
     lib: ['ESNext'],
     module: 'NodeNext',
     types: ['node'],

@@ -115,7 +115,7 @@ export const socketsSettings = {
   'network.threads.mode': setting(
     string().oneOf(['auto', 'on', 'off']).default('auto'),
     'read-only',
-    'Whether num.network.threads applies. With auto, it does on Linux with more than two cores and Node.js 22 or later, except under ottla node start. Apache Kafka does not have this setting.',
+    'Whether num.network.threads applies. With auto, it does on Linux with more than two cores, except under ottla node start. Apache Kafka does not have this setting.',
   ),
   'num.io.threads': setting(
     int32().min(1).default('8'),

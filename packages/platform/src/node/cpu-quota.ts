@@ -7,8 +7,8 @@ import { minOf } from '../long-lists.ts'
 export type ReadFile = (path: string) => string | undefined
 
 /**
- * The number of cores that this process can keep busy. `os.availableParallelism()` of Node 20 counts the cores of the machine, even in
- * a container that may use only one of them. A fractional quota is rounded down, but never below one core.
+ * The number of cores that this process can keep busy. It respects the CPU quota of the process's cgroup and of
+ * that cgroup's ancestors. A fractional quota is rounded down, but never below one core.
  */
 export function availableCores(): number {
   const quota = readCpuQuota(readIfAllowed) ?? Number.POSITIVE_INFINITY

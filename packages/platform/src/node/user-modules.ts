@@ -32,7 +32,7 @@ export function isTypeScriptFile(name: string): boolean {
 }
 
 /**
- * Node 20 cannot run TypeScript, so each such file is translated to a CommonJS module. Types are not checked. A loader
+ * Node.js cannot load a module twice, so each TypeScript file is translated to a CommonJS module. Types are not checked. A loader
  * runs each of them once, so a new loader gets their current contents.
  */
 export class UserModules {

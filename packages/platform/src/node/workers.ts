@@ -4,8 +4,8 @@ import { availableCores } from './cpu-quota.ts'
 
 export interface NodeWorkersOptions {
   /**
-   * The module that each worker thread loads. It exports `tasks`, and must be plain JavaScript, because Node 20 does
-   * not load TypeScript. An application that is bundled into one file names a second bundle here.
+   * The module that each worker thread loads. It exports `tasks`, and must be plain JavaScript, because Node.js does
+   * not load TypeScript from node_modules. An application that is bundled into one file names a second bundle here.
    */
   taskModule?: URL
   /**

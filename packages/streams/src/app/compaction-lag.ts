@@ -3,7 +3,6 @@
  * so the lag must also cover the age of the stream time.
  */
 import { succeeded } from '@ottla/client'
-import { groupBy } from '../assignment/group-by.ts'
 import { minOf, WATERMARK_KEY } from '../runtime/event-time.ts'
 import type { Subtopology } from '../topology/subtopologies.ts'
 import type { Instance } from './instance.ts'
@@ -25,7 +24,7 @@ export function adjustCompactionLag(instance: Instance, isStopping: boolean): Pr
     if ((lagMs - usualMs) % LAG_STEP_MS !== 0) return
     committed ??= groups.committed(settings.applicationId)
     const offsets = (await committed).filter(({ topic }) => subtopology.nodes.includes(planner.sources.nodeOf(topic)!))
-    const slowest = minOf(groupBy(offsets, ({ partition }) => partition).values(), (inputs) =>
+    const slowest = minOf(Map.groupBy(offsets, ({ partition }) => partition).values(), (inputs) =>
       timeOf(mergeOffsetMetadata(inputs.map(({ metadata }) => decodeOffsetMetadata(metadata ?? '')))),
     )
     // The usual lag has a day to spare, which covers the rounding.

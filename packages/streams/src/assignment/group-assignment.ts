@@ -12,7 +12,6 @@ import {
 } from './assignment-input.ts'
 import { Balancer } from './balancer.ts'
 import { parseEndpoint } from './endpoint.ts'
-import { groupBy } from './group-by.ts'
 import { RUNNING, type SubscriptionInfo } from './subscription-info.ts'
 import { balanceGroups } from './target-layout.ts'
 import { assignTasks } from './task-assignor.ts'
@@ -62,7 +61,7 @@ export function assignGroup(
   const threads = threadsOf(members, tasks)
   const instances = instancesOf(threads)
   const { layout, needsProbing } = assignTasks(tasks, instances, settings)
-  const claims = groupBy(
+  const claims = Map.groupBy(
     threads.flatMap(({ ownedTasks }) => [...ownedTasks]),
     (id) => id,
   )
@@ -122,7 +121,7 @@ function threadsOf(members: readonly JoinedThread[], tasks: readonly AssignableT
 
 function instancesOf(all: readonly Thread[]): Instance[] {
   const readable = all.filter(({ info }) => info !== undefined)
-  const byProcess = groupBy(readable, ({ info }) => info!.processId)
+  const byProcess = Map.groupBy(readable, ({ info }) => info!.processId)
   return [...byProcess.keys()].sort().map((processId) => {
     const threads = byProcess.get(processId)!
     const { rack, info } = threads[0]!

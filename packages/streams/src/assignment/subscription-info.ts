@@ -1,6 +1,5 @@
 /** The user data that a stream thread sends when it joins its group. The layout is in docs/formats/stream-assignor.md. */
 import { Reader, Writer } from '@ottla/protocol'
-import { groupBy } from './group-by.ts'
 import { parseTaskId, type TaskId, taskIdOf } from './task-id.ts'
 import { readList, readTaskId, writeList, writeTaskId } from './wire-lists.ts'
 
@@ -82,7 +81,7 @@ export function formatProcessId(bytes: Uint8Array): string {
 type OffsetSum = readonly [TaskId, number]
 
 function writeTaskLists(writer: Writer, { offsetSums }: SubscriptionInfo): void {
-  const byRunning = groupBy(offsetSums, ([, sum]) => sum === RUNNING)
+  const byRunning = Map.groupBy(offsetSums, ([, sum]) => sum === RUNNING)
   for (const isRunning of [true, false]) {
     writeList(writer, byRunning.get(isRunning) ?? [], ([id]) => writeTaskId(writer, id))
   }
@@ -101,7 +100,7 @@ function writeOffsetSums(writer: Writer, { version, offsetSums }: SubscriptionIn
     })
     return
   }
-  const bySubtopology = groupBy(offsetSums, ([id]) => parseTaskId(id).subtopology)
+  const bySubtopology = Map.groupBy(offsetSums, ([id]) => parseTaskId(id).subtopology)
   writeList(writer, bySubtopology, ([subtopology, sums]) => {
     writer.int32(subtopology)
     writeList(writer, sums, ([id, sum]) => {

@@ -8,7 +8,6 @@ import {
   PROCESS_TAG,
 } from './assignment-input.ts'
 import { Balancer, leastBy } from './balancer.ts'
-import { groupBy } from './group-by.ts'
 
 /** The instances that host each task: the active one first, then the standbys. */
 export type Layout = Map<AssignableTask, AssignableInstance[]>
@@ -41,7 +40,7 @@ export function targetLayout(
 export function balanceGroups(tasks: readonly AssignableTask[], isBySubtopology: boolean): AssignableTask[][] {
   const kinds = [tasks.filter(isStateful), tasks.filter((task) => !isStateful(task))]
   if (!isBySubtopology) return kinds
-  return kinds.flatMap((kind) => [...groupBy(kind, ({ subtopology }) => subtopology).values()])
+  return kinds.flatMap((kind) => [...Map.groupBy(kind, ({ subtopology }) => subtopology).values()])
 }
 
 function addStandbys(layout: Layout, instances: readonly AssignableInstance[], settings: AssignmentSettings): void {

@@ -60,7 +60,7 @@ export class Router {
   ): Promise<Response> {
     const { origin, route, partitions } = target
     const search = new URLSearchParams({ ...request.parameters, partitions: partitions.join(',') })
-    const headers = FORWARDED_HEADERS.flatMap((name) =>
+    const headers = FORWARDED_HEADERS.flatMap((name): [string, string][] =>
       request.headers[name] === undefined ? [] : [[name, request.headers[name]]],
     )
     const url = `${origin}/stores/${request.store.name}/${route}?${search}`

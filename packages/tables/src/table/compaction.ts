@@ -4,7 +4,7 @@ import { currentSchemaOf, type StructType } from '../format/metadata.ts'
 import { PAGE_BYTES } from '../parquet/file-writer.ts'
 import { createLayout } from '../parquet/layout.ts'
 import { RowBuffer } from '../parquet/row-buffer.ts'
-import { groupBy, type LiveFile, partitionKeyOf } from './live-files.ts'
+import { type LiveFile, partitionKeyOf } from './live-files.ts'
 import { SnapshotFiles, writeDeletes } from './position-deletes.ts'
 import type { FileChanges, NewFile } from './snapshot-writer.ts'
 import { FencedError, type Table } from './table.ts'
@@ -51,7 +51,7 @@ function planRound({ names, platform }: Table, snapshot: SnapshotFiles, options:
     snapshot.deletesOf(file).some(({ rowCount }) => rowCount >= file.rowCount * DELETED_SHARE_MAX)
   const own = snapshot.dataFiles.filter(({ path }) => names.createdMsOf(path) !== undefined)
   const groups: LiveFile[][] = []
-  for (const files of groupBy(own, partitionKeyOf).values()) {
+  for (const files of Map.groupBy(own, partitionKeyOf).values()) {
     const small = files.filter((file) => weigh(file) < 0.5).sort((one, other) => weigh(one) - weigh(other))
     const isCold = small.every(({ path }) => platform.clock.now() - names.createdMsOf(path)! > COLD_MS)
     const merged =

@@ -99,12 +99,3 @@ function findTarget(file: DataFile): string | undefined {
   )
   return file.referenced_data_file ?? (lower === upper ? lower : undefined)
 }
-
-export function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>()
-  for (const item of items) {
-    const key = keyOf(item)
-    if (groups.get(key)?.push(item) === undefined) groups.set(key, [item])
-  }
-  return groups
-}

@@ -9,7 +9,7 @@ import { readParquet } from '../parquet/file-reader.ts'
 import { FileWriter } from '../parquet/file-writer.ts'
 import { createLayout } from '../parquet/layout.ts'
 import { RowBuffer } from '../parquet/row-buffer.ts'
-import { FILE_PATH_ID, type FilePartition, groupBy, type LiveFile, partitionKeyOf } from './live-files.ts'
+import { FILE_PATH_ID, type FilePartition, type LiveFile, partitionKeyOf } from './live-files.ts'
 import type { NewFile } from './snapshot-writer.ts'
 import type { Table } from './table.ts'
 import type { Uploads } from './uploads.ts'
@@ -32,7 +32,7 @@ export class SnapshotFiles {
     this.#table = table
     this.dataFiles = files.filter(({ content }) => content === Content.data)
     this.hasEqualityDeletes = files.some(({ content }) => content === Content.equalityDeletes)
-    this.#deletes = groupBy(
+    this.#deletes = Map.groupBy(
       files.filter(({ content }) => content === Content.positionDeletes),
       (file) => file.target ?? partitionKeyOf(file),
     )

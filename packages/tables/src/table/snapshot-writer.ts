@@ -13,7 +13,7 @@ import {
   Status,
 } from '../format/manifests.ts'
 import { headOf, type Snapshot, type StringMap, type TableMetadata } from '../format/metadata.ts'
-import { groupBy, type LiveFile, type ManifestReader } from './live-files.ts'
+import type { LiveFile, ManifestReader } from './live-files.ts'
 import { Uploads } from './uploads.ts'
 
 export interface NewFile {
@@ -59,8 +59,8 @@ export async function writeSnapshot(
   const inheritedPaths = new Set(inherited.map((manifest) => manifest.manifest_path))
   for (const { manifestPath } of changes.removed)
     assert(inheritedPaths.has(manifestPath), 'a file to remove was listed from another snapshot, and would stay')
-  const oldByKind = groupBy(inherited, (manifest) => `${manifest.partition_spec_id} ${manifest.content}`)
-  const addedByKind = groupBy(changes.added, ({ specId, file }) => `${specId} ${Math.sign(file.content)}`)
+  const oldByKind = Map.groupBy(inherited, (manifest) => `${manifest.partition_spec_id} ${manifest.content}`)
+  const addedByKind = Map.groupBy(changes.added, ({ specId, file }) => `${specId} ${Math.sign(file.content)}`)
   const manifests: Manifest[] = []
   for (const key of new Set([...addedByKind.keys(), ...oldByKind.keys()])) {
     const [specId, content] = key.split(' ').map(Number)

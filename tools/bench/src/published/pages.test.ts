@@ -4,20 +4,16 @@ import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { fillMarkers, renderPublished } from './pages.ts'
 import { formatCommand, readResults } from './results.ts'
-import { NODE_MAJOR, publishedTables } from './tables.ts'
+import { publishedTables } from './tables.ts'
 
 test('the tables, the quoted figures and the chart show the results file', () => {
   for (const [path, text] of renderPublished(readResults()))
     expect(readFileSync(path, 'utf8'), `run pnpm bench publish, which writes ${path}`).toBe(text)
 })
 
-test('every table has results of its present command, from one release line of Node.js', () => {
-  const results = Object.entries(readResults()).map(([name, { command, node }]) => [name, command, node.split('.')[0]])
-  const wanted = Object.entries(publishedTables).map(([name, { args }]) => [
-    name,
-    formatCommand(args),
-    `v${NODE_MAJOR}`,
-  ])
+test('every table has results of its present command', () => {
+  const results = Object.entries(readResults()).map(([name, { command }]) => [name, command])
+  const wanted = Object.entries(publishedTables).map(([name, { args }]) => [name, formatCommand(args)])
   expect(results.sort()).toEqual(wanted.sort())
 })
 

@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises'
 import { ToolError, workspaceFolder } from '@ottla/rig'
 import { runBench } from '../run-bench.ts'
 import type { Result, Results } from './rows.ts'
-import { NODE_MAJOR, publishedTables } from './tables.ts'
+import { publishedTables } from './tables.ts'
 
 /** A machine counts as quiet if other processes use less than this share of one core. */
 const BUSY_CORES_MAX = 0.25
@@ -22,8 +22,6 @@ export function formatCommand(args: readonly string[]): string {
 
 /** Runs the benchmark of a published table, and replaces its entry in the results file. */
 export async function recordResult(name: string): Promise<void> {
-  if (!process.version.startsWith(`v${NODE_MAJOR}.`))
-    throw new ToolError(`published figures are measured on Node.js ${NODE_MAJOR}, but this is ${process.version}`)
   const busyCores = await measureBusyCores()
   if (busyCores >= BUSY_CORES_MAX)
     throw new ToolError(`other processes use ${busyCores.toFixed(2)} cores; record ${name} on a quiet machine`)

@@ -1,7 +1,6 @@
 import { type Figure, own, peer, type Results, type Row, ratio, readRows } from './rows.ts'
 
-/** All published figures come from this release line of Node.js, and all comparisons with Kafka from this version. */
-export const NODE_MAJOR = 24
+/** All published comparisons with Kafka come from this version. */
 const KAFKA_VERSION = ['--kafka-version', '4.4.0']
 const KAFKA = ['--peer', 'kafka', ...KAFKA_VERSION]
 

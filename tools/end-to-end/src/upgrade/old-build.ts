@@ -28,7 +28,7 @@ export async function oldBuild(revision: string, say: (line: string) => void): P
   await run(folder, 'tar', '-xf', archive)
   rmSync(archive)
   const { pnpmCommand } = await loadBuildScript()
-  await run(folder, ...pnpmCommand(), 'install', '--frozen-lockfile', '--prefer-offline', '--ignore-scripts')
+  await run(folder, ...pnpmCommand(folder), 'install', '--frozen-lockfile', '--prefer-offline', '--ignore-scripts')
   await run(folder, process.execPath, 'apps/cli/build.mjs')
   writeFileSync(marker, '')
   return program

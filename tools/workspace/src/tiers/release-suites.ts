@@ -52,11 +52,7 @@ function listMixedSuites(version: string): ReleaseSuite[] {
 
 /** A command without a seed draws a new one, and prints it. */
 export const releaseSuites: readonly ReleaseSuite[] = [
-  ...[20, 22, 24, 26].map((major) => ({
-    name: `node-${major}`,
-    steps: [`npm exec --yes --package=node@${major} -- ${TEST} $REUSE`],
-    ...NESTED,
-  })),
+  { name: 'node-26', steps: [`npm exec --yes --package=node@26 -- ${TEST} $REUSE`], ...NESTED },
   ...suites.map(
     ({ name }): ReleaseSuite =>
       name === 'outside'

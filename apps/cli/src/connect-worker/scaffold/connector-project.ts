@@ -19,7 +19,7 @@ await build({
   bundle: true,
   platform: 'node',
   format: 'esm',
-  target: 'node20.19',
+  target: 'node26',
   // A package with native code cannot be bundled. List it here and under "dependencies".
   external: [],
   banner: { js: "import { createRequire as makeRequire } from 'node:module'; const require = makeRequire(import.meta.url);" },
@@ -42,7 +42,7 @@ export function connectorProject(
   const converters = ['key', 'value'].map((part) => `${part}.converter=StringConverter`)
   const compilerOptions = {
     module: 'nodenext',
-    target: 'es2023',
+    target: 'es2025',
     strict: true,
     skipLibCheck: true,
     types: ['node'],
@@ -90,13 +90,13 @@ function manifestOf(name: string, kind: ConnectorKind) {
     type: 'module',
     exports: './dist/index.js',
     files: ['dist', 'connector.properties'],
-    engines: { node: '>=20.19.0' },
+    engines: { node: '>=26.0.0' },
     scripts: {
       build: 'node build.mjs',
       test: 'tsc && node --test build/index.test.js',
       prepack: 'npm test && npm run build',
     },
-    devDependencies: { '@types/node': '^20.19.0', esbuild: '^0.28.2', typescript: '^7.0.2', zod: '^4.6.7' },
+    devDependencies: { '@types/node': '^26.6.0', esbuild: '^0.28.2', typescript: '^7.1.2', zod: '^4.7.3' },
   }
 }
 

@@ -11,7 +11,7 @@ let instanceCount = 0
  * Detects that a consumer's own handler or loop body is awaiting `close`, which in turn waits for that handler or body.
  *
  * V8's async stack traces list the functions that await the current one. That is exactly the question here, and it costs nothing
- * per record. `AsyncLocalStorage` would slow every promise on Node 20, and cannot tell `await close()` from `void close()`. If an
+ * per record. `AsyncLocalStorage` cannot tell `await close()` from `void close()`. If an
  * engine or a hand-made promise hides the chain, `close` falls back to its timeout.
  */
 export class OwnCaller {

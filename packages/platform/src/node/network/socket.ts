@@ -158,7 +158,7 @@ export class NodeSocket implements Socket {
         return true
       },
     }
-    const options = { handle, onread, allowHalfOpen: true }
+    const options = { handle: handle as net.BoundSocket, onread, allowHalfOpen: true }
     this.#continueOn(new net.Socket(options))
     return true
   }

@@ -1,6 +1,5 @@
 import { pushAll } from '@ottla/platform'
 import type { StreamsGroupHeartbeatResponse } from '@ottla/protocol/messages'
-import { groupBy } from '../../assignment/group-by.ts'
 import { parseTaskId, type TaskId } from '../../assignment/task-id.ts'
 import { StreamsError } from '../../errors.ts'
 import type { HostPartitions } from '../../runtime/instance-view.ts'
@@ -97,7 +96,7 @@ function checkMergedSources({ topology, planner }: Instance, sizeOf: (topic: str
 export function hostsOf(endpoints: Endpoints): HostPartitions[] {
   const flat = (topics: Endpoints[number]['activePartitions']) =>
     topics.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })))
-  const instances = groupBy(endpoints, ({ userEndpoint }) => `${userEndpoint.host}:${userEndpoint.port}`)
+  const instances = Map.groupBy(endpoints, ({ userEndpoint }) => `${userEndpoint.host}:${userEndpoint.port}`)
   return [...instances.keys()].sort().map((address) => {
     const entries = instances.get(address)!
     const { host, port } = entries[0]!.userEndpoint

@@ -1,6 +1,5 @@
 import type { TopicPartition } from '@ottla/client'
 import { type AssignmentInfo, comparePartitions } from '../../assignment/assignment-info.ts'
-import { groupBy } from '../../assignment/group-by.ts'
 import { assignorErrors } from '../../assignment/subscription-info.ts'
 import { parseTaskId, type TaskId } from '../../assignment/task-id.ts'
 import { StreamsError } from '../../errors.ts'
@@ -26,7 +25,7 @@ export function receivedAssignment(
   const ordered = [...partitions].sort(comparePartitions).map((one, index) => ({ ...one, id: activeTasks[index]! }))
   return {
     hosts,
-    active: [...groupBy(ordered, ({ id }) => id)].map(([id, inputs]) => planOf(planner, id, inputs)),
+    active: [...Map.groupBy(ordered, ({ id }) => id)].map(([id, inputs]) => planOf(planner, id, inputs)),
     standby: [...standbyTasks].map(([id, inputs]) => planOf(planner, id, inputs)),
   }
 }

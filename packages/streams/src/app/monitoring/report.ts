@@ -1,6 +1,5 @@
 /** An instance's description of itself for the console. The fields are described in docs/formats/streams-report.md. */
 
-import { groupBy } from '../../assignment/group-by.ts'
 import type { HostInfo, InstanceView } from '../../runtime/instance-view.ts'
 import { subtopologiesOf } from '../../topology/subtopologies.ts'
 import type { TopologyNode } from '../../topology/topology-node.ts'
@@ -130,7 +129,7 @@ export function reportOf(
   const readings = (running?.pool.tasks ?? []).flatMap(({ task, sensors }) =>
     [...task.steps].map((step) => ({ name: step.name, ...sensors.of(step).process.read() })),
   )
-  const byNode = groupBy(readings, ({ name }) => name)
+  const byNode = Map.groupBy(readings, ({ name }) => name)
   const sum = ({ name }: TopologyNode, field: 'total' | 'rate') =>
     (byNode.get(name) ?? []).reduce((total, reading) => total + reading[field], 0)
   return {

@@ -29,30 +29,35 @@ export interface WrappedKey {
   readonly aad: string
 }
 
+/** Web Crypto rejects a view of a `SharedArrayBuffer`. */
+type Unshared = Uint8Array<ArrayBuffer>
+
 /** The AES-256-GCM key of one segment. It uses Web Crypto, which works on other threads. */
 export class SegmentKey {
   readonly #key: webcrypto.CryptoKey
-  readonly #aad: Uint8Array
+  readonly #aad: Unshared
 
-  private constructor(key: webcrypto.CryptoKey, aad: Uint8Array) {
+  private constructor(key: webcrypto.CryptoKey, aad: Unshared) {
     this.#key = key
     this.#aad = aad
   }
 
   static async from(key: Uint8Array, aad: Uint8Array): Promise<SegmentKey> {
-    return new SegmentKey(await webcrypto.subtle.importKey('raw', key, 'AES-GCM', false, ['encrypt', 'decrypt']), aad)
+    const imported = await webcrypto.subtle.importKey('raw', key as Unshared, 'AES-GCM', false, ['encrypt', 'decrypt'])
+    return new SegmentKey(imported, aad as Unshared)
   }
 
   async encrypt(bytes: Uint8Array, random: Random): Promise<Uint8Array> {
     const iv = new Uint8Array(random.bytes(IV_BYTES))
-    const sealed = await webcrypto.subtle.encrypt({ name: 'AES-GCM', iv, additionalData: this.#aad }, this.#key, bytes)
+    const algorithm = { name: 'AES-GCM', iv, additionalData: this.#aad }
+    const sealed = await webcrypto.subtle.encrypt(algorithm, this.#key, bytes as Unshared)
     return concatenate([iv, new Uint8Array(sealed)])
   }
 
   /** Rejects if the bytes were changed after their encryption. */
   async decrypt(bytes: Uint8Array): Promise<Uint8Array> {
     const algorithm = { name: 'AES-GCM', iv: bytes.subarray(0, IV_BYTES), additionalData: this.#aad }
-    return new Uint8Array(await webcrypto.subtle.decrypt(algorithm, this.#key, bytes.subarray(IV_BYTES)))
+    return new Uint8Array(await webcrypto.subtle.decrypt(algorithm, this.#key, bytes.subarray(IV_BYTES) as Unshared))
   }
 }
 

@@ -73,8 +73,6 @@ export async function startSqlServer(site: Site, name = 'sql'): Promise<string> 
 
 /** Starts MinIO with one bucket. */
 export async function startStore(site: Site, bucket: string) {
-  // The workspace pins a version of the SDK that supports Node 20.
-  process.env.AWS_SDK_JS_NODE_VERSION_SUPPORT_WARNING_DISABLED = 'true'
   let minio = await startMinio()
   site.defer(() => minio.stop())
   await minio.createBucket(bucket)
