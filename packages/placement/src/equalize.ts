@@ -15,7 +15,7 @@ export interface Shares<Item> {
  */
 export function* equalize<Item>(shares: Shares<Item>, tolerated = 1): Steps<boolean> {
   const stuck = new Set<number>()
-  for (let hasMoved = false; ; ) {
+  for (let hasMoved = false; ;) {
     const ranked = [...shares.counts].sort(([, a], [, b]) => b - a)
     const richest = ranked.find(([id]) => !stuck.has(id))
     if (richest === undefined) return hasMoved

@@ -65,7 +65,7 @@ const CAUSES_MAX = 16
 /** Returns an error and the errors that it wraps, outermost first. */
 export function listCauses(error: unknown): ErrorFields[] {
   const causes: ErrorFields[] = []
-  for (let at = error; causes.length < CAUSES_MAX && typeof at === 'object' && at !== null; ) {
+  for (let at = error; causes.length < CAUSES_MAX && typeof at === 'object' && at !== null;) {
     const fields = at as ErrorFields
     causes.push(fields)
     try {

@@ -79,7 +79,7 @@ async function findSnapshot(log: LogStore, snapshots: readonly LogEnd[]): Promis
 
 async function changesInSnapshot(log: LogStore, snapshot: LogEnd): Promise<readonly QuorumChange[]> {
   const scan = new SnapshotScan()
-  for (let position = 0, sizeBytes = 1; position < sizeBytes; ) {
+  for (let position = 0, sizeBytes = 1; position < sizeBytes;) {
     const part = await log.readSnapshot(snapshot, position, READ_BYTES)
     if (part === undefined || part.bytes.length === 0)
       throw new Error(`the snapshot at ${snapshot.offset} cannot be read`)
@@ -93,7 +93,7 @@ async function changesInSnapshot(log: LogStore, snapshot: LogEnd): Promise<reado
 
 async function changesInLog(log: LogStore, from: number): Promise<readonly QuorumChange[]> {
   const changes: QuorumChange[] = []
-  for (let offset = from; offset < log.endOffset; ) {
+  for (let offset = from; offset < log.endOffset;) {
     const startedAt = offset
     for (const chunk of await log.read(offset, READ_BYTES)) {
       const records = recordsIn(chunk, { isTrusted: true })

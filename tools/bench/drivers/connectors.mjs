@@ -54,7 +54,7 @@ async function csv() {
   }
   const task = await csvFolderSource.startTask(properties, sourceContext({ properties }))
   return async () => {
-    for (let read = 0; read < rows; ) read += (await task.poll()).length
+    for (let read = 0; read < rows;) read += (await task.poll()).length
   }
 }
 

@@ -155,7 +155,7 @@ async function compete(name) {
   process.on('disconnect', () => process.exit(0))
   process.on('message', async () => {
     const before = process.cpuUsage()
-    for (let count = 0; ; ) {
+    for (let count = 0; ;) {
       for (let index = 0; index < 1000; index++, count++) {
         const result = run()
         if (result instanceof Promise) await result

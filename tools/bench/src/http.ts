@@ -127,7 +127,7 @@ async function poll(url: string, total: number): Promise<number> {
   const settings = { format: 'json', 'auto.offset.reset': 'earliest', 'auto.commit.enable': false }
   const { base_uri: instance } = (await (await call(`${url}/consumers/bench`, settings)).json()) as { base_uri: string }
   await call(`${instance}/assignments`, { partitions: [{ topic: READ, partition: 0 }] })
-  for (let count = 0; count < total; ) {
+  for (let count = 0; count < total;) {
     const [response] = await once(get(`${instance}/records`), 'response')
     count += await countIn(response, '"offset":')
   }
@@ -143,7 +143,7 @@ async function stream(url: string, total: number): Promise<number> {
 
 async function readAll(client: Client, total: number): Promise<number> {
   const consumer = client.consumer({ topics: [READ], autoOffsetReset: 'earliest' })
-  for (let count = 0; count < total; ) {
+  for (let count = 0; count < total;) {
     for (const { value } of await consumer.poll({ recordsMax: 2_000 })) {
       if (JSON.parse(Buffer.from(value!).toString()).total > 50) count += 1
     }

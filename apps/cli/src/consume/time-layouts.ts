@@ -81,7 +81,7 @@ export function strftimeLayout(layout: string): ((timestampMs: number) => string
  */
 export function goLayout(layout: string): ((timestampMs: number) => string) | undefined {
   let translated = ''
-  for (let at = 0; at < layout.length; ) {
+  for (let at = 0; at < layout.length;) {
     const [example, field] = goParts.find(([part]) => layout.startsWith(part, at)) ?? [layout[at]!, undefined]
     if (field === undefined && /\d/.test(example)) return undefined
     translated += field ?? example

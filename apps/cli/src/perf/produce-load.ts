@@ -61,7 +61,7 @@ export async function produceLoad(producer: Producer, load: ProduceLoad): Promis
 
 function nextValues({ payloads, keys }: ProduceLoad, countMax: number): { value: Uint8Array }[] {
   const values = []
-  for (let bytes = 0; values.length < countMax && bytes < SLICE_BYTES; ) {
+  for (let bytes = 0; values.length < countMax && bytes < SLICE_BYTES;) {
     const value = payloads()
     values.push({ key: keys?.(), value })
     bytes += value.length

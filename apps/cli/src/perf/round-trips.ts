@@ -30,7 +30,7 @@ export async function measureRoundTrips(client: Client, trips: RoundTrips): Prom
     const startMs = performance.now()
     const { partition, offset } = await producer.send(topic, record)
     // Skips records from other producers.
-    for (let isHere = false; !isHere; ) {
+    for (let isHere = false; !isHere;) {
       if (stop.aborted) return latencies
       if (performance.now() - startMs > ARRIVAL_MS_MAX) {
         throw new InputError(`the record at offset ${offset} of ${topic}-${partition} did not arrive within a minute`)

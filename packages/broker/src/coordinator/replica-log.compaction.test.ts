@@ -65,7 +65,7 @@ async function play(policy: string) {
     // Some loads found pending offsets (UNSTABLE_OFFSET_COMMIT), and some found committed ones.
     expect([...outcomes]).toEqual(expect.arrayContaining(['88 false', '0 true']))
     let recordCount = 0
-    for (let fetchOffset = 0, before = -1; fetchOffset > before; ) {
+    for (let fetchOffset = 0, before = -1; fetchOffset > before;) {
       before = fetchOffset
       const topics = [{ topic: OFFSETS, partitions: [{ fetchOffset, partitionMaxBytes: 1_000_000 }] }]
       const fetched = await connection.send(messages.fetchApi, { topics }, { versionMax: 12 })

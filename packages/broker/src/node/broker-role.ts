@@ -351,7 +351,7 @@ export class BrokerRole {
     warnOfSettings(logger, image, EMPTY_IMAGE, image.configs.keys())
     const apply = (next: MetadataImage, changes: ImageChanges) => this.#apply(next, changes, replicaMetadata)
     // Catch up with the metadata that was published while the logs were opening.
-    for (let last = image; metadata.image !== last; ) {
+    for (let last = image; metadata.image !== last;) {
       const next = metadata.image
       await apply(next, changesBetween(last, next))
       last = next

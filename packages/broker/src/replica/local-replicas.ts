@@ -202,7 +202,7 @@ export class LocalReplicas implements Replicas {
     const startedMs = this.#clock.monotonicMs()
     let leftMs = request.maxWaitMs
     this.#reads.noteFollower(request)
-    for (let isLast = false; ; ) {
+    for (let isLast = false; ;) {
       if (skipped?.hasWoken) request = { ...initial, partitions: skipped.include() }
       const read = this.#reads.read(request)
       const { results, sizeBytes, hasEarlyResult, hasMore } = read instanceof Promise ? await read : read

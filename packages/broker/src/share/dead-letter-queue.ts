@@ -52,7 +52,7 @@ export class DeadLetterQueue {
 
   async #writeAndArchive(run: DeadRun, payer: QuotaCaller | undefined): Promise<void> {
     const { context, deliveries, groupId, topic, partition } = this.#options
-    for (let first = Math.max(run.first, deliveries.startOffset); first <= run.last && !this.#isClosed; ) {
+    for (let first = Math.max(run.first, deliveries.startOffset); first <= run.last && !this.#isClosed;) {
       const last = await retryWhile(
         context.parts.clock,
         () => this.#send({ ...run, first }, payer),

@@ -92,7 +92,7 @@ export class ReplicaStage {
   async read(id: number, fetchOffset = 0, partition = 0): Promise<(string | null)[]> {
     const connection = await this.cluster.connect(id)
     const values: (string | null)[] = []
-    for (let offset = fetchOffset; ; ) {
+    for (let offset = fetchOffset; ;) {
       const topics = [
         { topicId: this.topicId, partitions: [{ partition, fetchOffset: offset, partitionMaxBytes: 1_000 }] },
       ]
@@ -100,7 +100,7 @@ export class ReplicaStage {
       if (errorCode !== 0) return [...values, errorNameOf(errorCode)]
       if (!records?.length) return values
       for (const batch of batches(records)) {
-        for (const cursor = batch.recordCursor(); cursor.moveNext(); )
+        for (const cursor = batch.recordCursor(); cursor.moveNext();)
           values.push(cursor.value && Buffer.from(cursor.value).toString())
         offset = batch.lastOffset + 1
       }

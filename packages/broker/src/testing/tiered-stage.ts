@@ -263,7 +263,7 @@ export class TieredStage {
   /** Reads the first partition as a `read_committed` consumer, and returns the numbers of its records. */
   async readAll(): Promise<number[]> {
     const numbers: number[] = []
-    for (let offset = Number(await this.offsetAt(-2)); ; ) {
+    for (let offset = Number(await this.offsetAt(-2)); ;) {
       const { error, batches: found, aborted, endOffset } = (await this.fetch([offset], { isolationLevel: 1 }))[0]!
       if (error !== 'NONE') throw new KafkaError(error, `${error} at offset ${offset}`)
       if (offset >= endOffset) return numbers

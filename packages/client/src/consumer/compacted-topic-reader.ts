@@ -161,7 +161,7 @@ export class CompactedTopicReader {
     const { signal } = this.#stopping
     const consumer = this.#consumer
     let records: readonly ConsumedRecord[] = []
-    for (let failureCount = 0; !signal.aborted; ) {
+    for (let failureCount = 0; !signal.aborted;) {
       try {
         const partitions = this.#listPartitions()
         if (consumer.assigned.length < partitions.length) await consumer.assign(partitions)

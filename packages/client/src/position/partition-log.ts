@@ -83,7 +83,7 @@ export class PartitionLog {
 
   async *#batches(from: number, until: number): AsyncGenerator<BatchView> {
     const { topic, partition, topicId } = this.bounds
-    for (let offset = from, before = -1; offset < until && offset > before; ) {
+    for (let offset = from, before = -1; offset < until && offset > before;) {
       const wanted = { topic, topicId, partition, offset, maxWaitMs: 0 }
       const { errorCode, records } = await fetchPartition(await this.#leader(), wanted)
       // The bounds are outdated, so the caller's next attempt must look them up again.

@@ -72,7 +72,7 @@ export async function readAcquired(delivery: Delivery, acquired: Acquired, optio
       walk.skipTo(batch.baseOffset, skipped)
       skipped = 'gap'
       const origin = { partition, timestampType: batch.timestampType }
-      for (const cursor = batch.read(); !walk.isDone && cursor.moveNext(); ) {
+      for (const cursor = batch.read(); !walk.isDone && cursor.moveNext();) {
         const deliveryCount = walk.moveTo(cursor.offset)
         if (deliveryCount === undefined) continue
         delivery.decodingOffset = cursor.offset

@@ -157,7 +157,7 @@ export class CopyScene {
 
   /** Polls until a check no longer throws. */
   async until(check: () => unknown): Promise<void> {
-    for (const endMs = performance.now() + PATIENCE_MS; ; ) {
+    for (const endMs = performance.now() + PATIENCE_MS; ;) {
       if ((await this.step()) > 0 && performance.now() < endMs) continue
       try {
         return void (await check())

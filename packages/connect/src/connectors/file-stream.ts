@@ -85,7 +85,7 @@ async function appendTo(path: string): Promise<SinkTask> {
     put: async (records) => {
       // Write the batch at once, so that lines from tasks that share the file do not interleave.
       const bytes = encoder.encode(records.map(lineOf))
-      for (let written = 0; written < bytes.length; ) written += (await handle.write(bytes, written)).bytesWritten
+      for (let written = 0; written < bytes.length;) written += (await handle.write(bytes, written)).bytesWritten
     },
     flush: () => (isFile ? handle.sync() : undefined),
     stop: () => handle.close(),

@@ -33,7 +33,7 @@ export async function startDatagen(settings: DatagenSettings, context: SourceCon
     poll: async () => {
       if (waitMs > 0) await pause(platform.clock, waitMs, signal)
       const records: SourceRecordInput[] = []
-      for (waitMs = 0; waitMs < BATCH_MS && records.length < BATCH_MAX && count < countMax; ) {
+      for (waitMs = 0; waitMs < BATCH_MS && records.length < BATCH_MAX && count < countMax;) {
         records.push({ ...recordAt(count++), sourcePartition, sourceOffset: { 'current.iteration': count } })
         waitMs += platform.random.float() * settings['max.interval']
       }

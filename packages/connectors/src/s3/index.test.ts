@@ -322,9 +322,9 @@ test.each([1, 2])('writes the same objects with and without crashes and lost req
   const store = await faultyStore(() => (['request', 'answer'] as const)[random.integer(8)])
   const troubled = await newBucket({ ...settings, ...store.settings })
   let committed = 0
-  for (let next = 0; next < records.length; ) {
+  for (let next = 0; next < records.length;) {
     const task = await troubled.start()
-    for (next = committed; next < records.length && random.chance(0.85); ) {
+    for (next = committed; next < records.length && random.chance(0.85);) {
       const batch = records.slice(next, next + 1 + random.integer(9))
       try {
         await task.put(batch)

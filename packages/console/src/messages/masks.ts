@@ -122,7 +122,7 @@ export function isJson(text: string): boolean {
 function maskedJson(text: string, fields: ReadonlySet<string>): string {
   let [result, copied] = ['', 0]
   const colon = /\s*:\s*/y
-  for (let start = text.indexOf('"'); start >= 0; ) {
+  for (let start = text.indexOf('"'); start >= 0;) {
     let end = endOfString(text, start)
     const string = text.slice(start, end)
     colon.lastIndex = end

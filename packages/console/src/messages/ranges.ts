@@ -52,7 +52,7 @@ export async function* readRange(
 ): AsyncGenerator<ConsumedRecord[]> {
   const { topic } = query
   const options = { topic, partition, until: end, includeControl: true, maxBytes: FETCH_BYTES, maxWaitMs: 100, signal }
-  for (let from = start; ; ) {
+  for (let from = start; ;) {
     try {
       for await (const records of client.read({ ...options, from, isolation: isolationOf(query) }).batches()) {
         from = records.at(-1)!.offset + 1

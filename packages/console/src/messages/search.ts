@@ -78,7 +78,7 @@ export async function searchPage(search: Search): Promise<void> {
   }
   const rankOf = ({ found, reachedMs }: PartitionScan) => (found[0]?.timestampMs ?? reachedMs) * (isBackward ? -1 : 1)
   let reportedMs = client.clock.monotonicMs()
-  for (let count = 0; count < PAGE && !search.isPageFull?.(count); ) {
+  for (let count = 0; count < PAGE && !search.isPageFull?.(count);) {
     const open = scans.filter(({ found, range }) => found.length > 0 || range.start < range.end)
     if (open.length === 0) break
     const scan = open.reduce((best, one) => (rankOf(one) < rankOf(best) ? one : best))
@@ -149,7 +149,7 @@ export async function tail({ client, query, selection, rest, signal, emit }: Sea
   const backlogMax = selection.isSelective ? TAIL_BACKLOG_MAX : TAIL_MESSAGES_MAX
   let messages: Message[] = []
   let positions = [...next]
-  for (let skipped = 0; ; ) {
+  for (let skipped = 0; ;) {
     const { scanned } = selection
     const allNotes = [...notes, ...selection.notes]
     await emit({ messages, scanned, total: 0, skipped, notes: allNotes, isDone: false, positions })

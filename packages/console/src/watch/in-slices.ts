@@ -16,7 +16,7 @@ export async function inSlices<Item, Answer extends { readonly error: KafkaError
   ask: (slice: readonly Item[]) => Promise<Answer[]>,
 ): Promise<Answer[]> {
   let answers: Answer[] = []
-  for (let count = AT_ONCE; answers.length < items.length; ) {
+  for (let count = AT_ONCE; answers.length < items.length;) {
     const added = await ask(items.slice(answers.length, answers.length + count))
     if (added.some(({ error }) => error !== undefined && isRetriableError(error))) count = items.length
     answers = answers.concat(added)

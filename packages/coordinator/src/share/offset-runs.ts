@@ -50,7 +50,7 @@ export class OffsetRuns {
 
   /** Yields the runs between two offsets, clipped to that range. The caller may change the map while iterating. */
   *within(first = 0, last = LAST_OFFSET): Generator<OffsetRun> {
-    for (let next = first; next <= last; ) {
+    for (let next = first; next <= last;) {
       const run = this.from(next)
       if (run === undefined || run.first > last) return
       yield { first: Math.max(run.first, next), last: Math.min(run.last, last), value: run.value }

@@ -20,7 +20,7 @@ export interface JsonMember {
 /** The members of an object, in order. */
 export function membersOf(object: string): JsonMember[] {
   const members: JsonMember[] = []
-  for (let at = object.indexOf('"'); object[at] === '"'; ) {
+  for (let at = object.indexOf('"'); object[at] === '"';) {
     const nameEnd = endOfString(object, at)
     const start = skipSeparators(object, nameEnd)
     const end = endOfValue(object, start)
@@ -37,7 +37,7 @@ function nameOf(string: string): string {
 /** The source text of each array element. */
 export function elementsOf(array: string): string[] {
   const elements: string[] = []
-  for (let at = skipSeparators(array, 1 + skipSeparators(array, 0)); ; ) {
+  for (let at = skipSeparators(array, 1 + skipSeparators(array, 0)); ;) {
     const end = endOfValue(array, at)
     if (end <= at) return elements
     elements.push(array.slice(at, end))
@@ -57,7 +57,7 @@ export function compactOf(value: string): string {
 export function removeSpace(value: string, rewrite?: (string: string) => string): string {
   let compact = ''
   let copied = 0
-  for (let position = 0; position < value.length; ) {
+  for (let position = 0; position < value.length;) {
     const code = value.charCodeAt(position)
     const end = code === QUOTE ? endOfString(value, position) : position + 1
     if (code <= SPACE || (code === QUOTE && rewrite)) {
@@ -135,6 +135,6 @@ export function indentJson(json: string): string {
 
 function skipSeparators(text: string, start: number): number {
   let at = start
-  for (let code = text.charCodeAt(at); code <= SPACE || code === COMMA || code === COLON; ) code = text.charCodeAt(++at)
+  for (let code = text.charCodeAt(at); code <= SPACE || code === COMMA || code === COLON;) code = text.charCodeAt(++at)
   return at
 }

@@ -148,7 +148,7 @@ export async function inBatches<Each extends Step>(
   report: Report,
   weightOf: (step: Each) => number = (step) => 1 + step.differences.length,
 ): Promise<void> {
-  for (let next = 0; next < steps.length; ) {
+  for (let next = 0; next < steps.length;) {
     const batch = [steps[next++]!]
     let weight = weightOf(batch[0]!)
     while (next < steps.length && weight + weightOf(steps[next]!) <= BATCH_WEIGHT_MAX) {

@@ -17,7 +17,7 @@ export async function applyChanges(services: Services, plan: Plan): Promise<void
   if (problems.length > 0) throw new InputError([...problems, 'nothing was changed'].join('\n'))
   const failures: string[] = []
   let appliedCount = 0
-  for (let next = 0; next < steps.length && failures.length === 0; ) {
+  for (let next = 0; next < steps.length && failures.length === 0;) {
     const { adapter, step: first } = steps[next]!
     const isAlike = (index: number) =>
       steps[index]?.adapter === adapter && (steps[index].step.action === 'delete') === (first.action === 'delete')

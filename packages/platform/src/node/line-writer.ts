@@ -18,7 +18,7 @@ export function openLineWriter(destination: number | string): LineWriter {
 }
 
 function writeAll(descriptor: number, bytes: Buffer): void {
-  for (let position = 0; position < bytes.length; ) {
+  for (let position = 0; position < bytes.length;) {
     try {
       position += writeSync(descriptor, bytes, position)
     } catch (error) {

@@ -19,7 +19,7 @@ export class SparseBytes {
   /** Returns how much of a write fits into `usableBytes`. Growing the file needs space, and so does filling a hole. */
   fittingBytes(position: number, length: number, usableBytes: number): number {
     let left = usableBytes
-    for (let at = position; at < position + length; ) {
+    for (let at = position; at < position + length;) {
       const index = Math.floor(at / PAGE_BYTES)
       const end = Math.min((index + 1) * PAGE_BYTES, position + length)
       left -= Math.max(0, end - (this.#pages.has(index) ? Math.max(at, this.#sizeBytes) : at))

@@ -18,7 +18,7 @@ const packing = compressionById.filter((type) => type !== 'none')
 function wordy(sizeBytes: number): Uint8Array {
   const bytes = new Uint8Array(sizeBytes)
   let state = 12345
-  for (let position = 0; position < sizeBytes; ) {
+  for (let position = 0; position < sizeBytes;) {
     state = (Math.imul(state, 1103515245) + 12345) & 0x7fffffff
     const word = new TextEncoder().encode(`{"id":${position},"name":"user-${(state >>> 8) % 300}"}`)
     bytes.set(word.subarray(0, sizeBytes - position), position)

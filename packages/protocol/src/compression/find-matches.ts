@@ -18,7 +18,7 @@ export function findMatches(
   const lastSeen = table.fill(-1)
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
   let literalStart = 0
-  for (let position = 0; position <= startMax && position + MATCH_BYTES_MIN <= endMax; ) {
+  for (let position = 0; position <= startMax && position + MATCH_BYTES_MIN <= endMax;) {
     const word = view.getInt32(position, true)
     const slot = Math.imul(word, 0x9e3779b1) >>> (32 - HASH_BITS)
     const candidate = lastSeen[slot]!

@@ -69,7 +69,7 @@ function boundFrame(bytes: Uint8Array, start: number): { least: number; most: nu
   let position = header.end
   let least = 0
   let most = 0
-  for (let isLast = false; !isLast; ) {
+  for (let isLast = false; !isLast;) {
     if (bytes.length - position < 3) throw corrupt('no last block')
     const block = bytes[position]! | (bytes[position + 1]! << 8) | (bytes[position + 2]! << 16)
     const type = (block >>> 1) & 3

@@ -55,7 +55,7 @@ export class TopicStream {
     const { client, topic, query, writer, signal, services } = this.#options
     const rounding = describeRounding(query.filter ?? '')
     await writer.sendEvent('ready', rounding === undefined ? {} : { warning: `the filter ${rounding}` })
-    for (let truncation: Verdict | undefined; ; ) {
+    for (let truncation: Verdict | undefined; ;) {
       await this.#skipGaps(truncation)
       truncation = undefined
       const reader = new TopicReader({ client, topic, log: this.#log, isolation: query.isolation, signal })

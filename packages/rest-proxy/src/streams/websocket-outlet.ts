@@ -37,7 +37,7 @@ class WebSocketOutlet implements Outlet {
   }
 
   async send(events: readonly StreamEvent[]): Promise<void> {
-    for (let next = 0; this.#webSocket.readyState === this.#webSocket.OPEN; ) {
+    for (let next = 0; this.#webSocket.readyState === this.#webSocket.OPEN;) {
       this.#socket.cork()
       while (next < events.length && this.#trySend(events[next]!)) next += 1
       this.#socket.uncork()

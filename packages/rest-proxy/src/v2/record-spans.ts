@@ -26,7 +26,7 @@ const bodyCursor = new JsonCursor(1024 * 1024)
 export function findRecordSpans(body: Buffer): RecordSpans[] {
   const cursor = bodyCursor.load(body)
   let records: RecordSpans[] = []
-  for (cursor.skip(Byte.OPENING_BRACE); hasMore(cursor, Byte.CLOSING_BRACE); ) {
+  for (cursor.skip(Byte.OPENING_BRACE); hasMore(cursor, Byte.CLOSING_BRACE);) {
     if (readName(cursor) === 'records' && cursor.skip(Byte.OPENING_BRACKET)) {
       records = []
       while (hasMore(cursor, Byte.CLOSING_BRACKET)) {

@@ -24,7 +24,7 @@ export class ObjectSplitter {
    */
   *split(chunk: Buffer): Generator<Buffer> {
     const text = chunk.toString('latin1')
-    for (let position = 0; position < chunk.length; ) {
+    for (let position = 0; position < chunk.length;) {
       if (!this.#braces.isOpen && chunk[position] !== OPENING_BRACE) {
         if (chunk[position]! > SPACE) throw new HttpError(400, 'the body has to be JSON objects, one for each record')
         position += 1

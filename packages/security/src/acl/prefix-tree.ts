@@ -60,7 +60,7 @@ export class PrefixTree<Value> {
 
   #pathTo(key: string): TreeNode<Value>[] | undefined {
     const path = [this.#root]
-    for (let position = 0; position < key.length; ) {
+    for (let position = 0; position < key.length;) {
       const child = childAt(path.at(-1)!, key, position)
       if (child === undefined) return undefined
       path.push(child)

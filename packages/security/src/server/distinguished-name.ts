@@ -84,7 +84,7 @@ interface Element {
 
 function elementsIn(bytes: Buffer): Element[] {
   const elements: Element[] = []
-  for (let start = 0; start < bytes.length; ) {
+  for (let start = 0; start < bytes.length;) {
     const lengthByte = bytes.readUInt8(start + 1)
     const isShort = lengthByte < 0x80
     const extraBytes = isShort ? 0 : lengthByte - 0x80

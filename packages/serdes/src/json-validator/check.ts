@@ -71,7 +71,7 @@ function scalarSize(value: unknown): number {
 /** Returns the number of steps that reading a value once takes. */
 function sizeOf(root: unknown): number {
   let size = 0
-  for (const pending = [root]; pending.length > 0; ) {
+  for (const pending = [root]; pending.length > 0;) {
     const value = pending.pop()
     size += scalarSize(value)
     if (typeof value === 'object' && value !== null) for (const member of Object.values(value)) pending.push(member)

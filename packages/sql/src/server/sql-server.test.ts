@@ -240,7 +240,7 @@ describe('queries', () => {
     const reader = (await sql.send('/query-stream', body, {}, leave.signal))
       .body!.pipeThrough(new TextDecoderStream())
       .getReader()
-    for (let received = ''; !received.includes('["DE",2]'); ) received += (await reader.read()).value
+    for (let received = ''; !received.includes('["DE",2]');) received += (await reader.read()).value
     expect(await leftoversOf('transient')).not.toEqual([])
     leave.abort()
     await vi.waitFor(async () => expect(await leftoversOf('transient')).toEqual([]), PATIENCE)

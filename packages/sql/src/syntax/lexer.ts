@@ -102,7 +102,7 @@ export function tokenize(
       return value
     })
   checkLength(start)
-  for (let offset = skipSpace(text, 0); offset < text.length; ) {
+  for (let offset = skipSpace(text, 0); offset < text.length;) {
     const position = tracker.positionAt(offset)
     const [kind, end] = scanToken(text, offset, position, patterns)
     const written = text.slice(offset, end)

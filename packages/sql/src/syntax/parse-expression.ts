@@ -142,7 +142,7 @@ export class ExpressionParser {
   }
 
   #arithmetic(operators: readonly ('+' | '-' | '*' | '/' | '%')[], readOperand: () => Expression): Expression {
-    for (let left = readOperand(); ; ) {
+    for (let left = readOperand(); ;) {
       const { position } = this.#tokens
       const operator = this.#tokens.acceptOne(...operators)
       if (operator === undefined) return left

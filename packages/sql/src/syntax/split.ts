@@ -11,7 +11,7 @@ export interface StatementText {
 export function splitStatements(text: string): StatementText[] {
   const tracker = new PositionTracker(text, { line: 1, column: 1 })
   const statements: StatementText[] = []
-  for (let start = skipSpace(text, 0); start < text.length; ) {
+  for (let start = skipSpace(text, 0); start < text.length;) {
     const end = findStatementEnd(text, start) ?? text.length
     if (text[start] !== ';')
       statements.push({ text: text.slice(start, end).trimEnd(), position: tracker.positionAt(start) })
@@ -22,7 +22,7 @@ export function splitStatements(text: string): StatementText[] {
 
 /** Returns whether every statement of a text ends with its semicolon. A shell reads more lines until it does. */
 export function isComplete(text: string): boolean {
-  for (let start = skipSpace(text, 0); start < text.length; ) {
+  for (let start = skipSpace(text, 0); start < text.length;) {
     const end = findStatementEnd(text, start)
     if (end === undefined) return false
     start = skipSpace(text, end)
@@ -31,7 +31,7 @@ export function isComplete(text: string): boolean {
 }
 
 function findStatementEnd(text: string, start: number): number | undefined {
-  for (let offset = start; offset < text.length; ) {
+  for (let offset = start; offset < text.length;) {
     const character = text[offset]
     if (character === ';') return offset + 1
     if (text.startsWith('/*', offset)) return undefined

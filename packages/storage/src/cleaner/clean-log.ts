@@ -138,7 +138,7 @@ class Round {
     let state = emptyTransactionWalk()
     // A group of segments whose cleaned output does not fit in one segment is split in two, so `groups` can grow during
     // the loop.
-    for (let index = 0; index < groups.length; ) {
+    for (let index = 0; index < groups.length;) {
       const group = groups[index]!
       const after = await this.#cleanGroupIfItFits(group, state)
       if (after === undefined) {

@@ -42,7 +42,7 @@ export interface IndexEntries {
 /** Advances the indexing state past these batches, and returns their index entries. */
 export function noteBatches(bytes: Uint8Array, progress: IndexProgress, indexIntervalBytes: number): IndexEntries {
   const entries: IndexEntries = { offsets: [], times: [] }
-  for (const cursor = new BatchCursor(bytes); cursor.moveNext(); )
+  for (const cursor = new BatchCursor(bytes); cursor.moveNext();)
     noteBatch(cursor.view, progress, indexIntervalBytes, entries)
   return entries
 }

@@ -25,7 +25,7 @@ export async function hasOnlyZeros(
   const to = sizeBytes === config.segmentSizeBytes ? Math.min(sizeBytes, end + LOOK_BYTES) : sizeBytes
   const words = new Int32Array(Math.ceil(Math.min(CHUNK_BYTES, to - end) / 4))
   const bytes = new Uint8Array(words.buffer)
-  for (let position = end; position < to; ) {
+  for (let position = end; position < to;) {
     // Clear the buffer, because a partly filled last word could keep bytes from the previous read.
     words.fill(0)
     const read = await file.read(bytes.subarray(0, Math.min(bytes.length, to - position)), position)

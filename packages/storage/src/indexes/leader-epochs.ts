@@ -58,7 +58,7 @@ export class LeaderEpochs {
   /** Returns the epoch of the record at `offset`, or -1 if it is unknown. */
   epochAt(offset: number): number {
     let low = 0
-    for (let high = this.#entries.length; low < high; ) {
+    for (let high = this.#entries.length; low < high;) {
       const middle = (low + high) >>> 1
       if (this.#entries[middle]!.startOffset <= offset) low = middle + 1
       else high = middle

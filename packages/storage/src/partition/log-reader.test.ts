@@ -92,7 +92,7 @@ test('recompresses linked lz4 blocks, which Java clients cannot read', async () 
 /** Yields the end position of each batch. */
 function* endsIn(bytes: Uint8Array): IterableIterator<number> {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
-  for (let end = 0; end < bytes.length; ) {
+  for (let end = 0; end < bytes.length;) {
     end += view.getInt32(end + 8) + 12
     yield end
   }

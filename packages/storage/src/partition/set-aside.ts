@@ -59,7 +59,7 @@ async function sizeOfCommittedFiles({ disk }: LogEnvironment, directory: string)
 }
 
 async function* readRange(log: Source, from: number, to: number): AsyncGenerator<Uint8Array> {
-  for (let offset = from; offset < to; ) {
+  for (let offset = from; offset < to;) {
     const read = await log.read({ offset, maxBytes: READ_BYTES, minOneBatch: true, upTo: 'log-end' })
     if (read.errorName !== 'NONE' || read.sizeBytes === 0)
       throw new StorageError(

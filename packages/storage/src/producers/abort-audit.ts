@@ -55,7 +55,7 @@ export class AbortAudit {
     }
     let nextOffset = 0
     for (const chunk of chunks) {
-      for (const cursor = new BatchCursor(chunk); cursor.moveNext(); ) {
+      for (const cursor = new BatchCursor(chunk); cursor.moveNext();) {
         const { view } = cursor
         nextOffset = view.lastOffset + 1
         if (!view.isTransactional || view.recordCount === 0) continue

@@ -51,7 +51,7 @@ export function findUnlistedAbort(
   seen = new SeenAborts(),
 ): number | undefined {
   for (const chunk of chunks) {
-    for (const cursor = new BatchCursor(chunk); cursor.moveNext(); ) seen.add(cursor.view)
+    for (const cursor = new BatchCursor(chunk); cursor.moveNext();) seen.add(cursor.view)
   }
   return seen.findUnlisted(listed)
 }

@@ -103,11 +103,11 @@ function plausibleSize(bytes: Uint8Array, at: number, nextOffset: number, remain
  */
 export async function hasUnwrittenSector(file: DiskFile, range: DamagedRange, wholeAt: number): Promise<boolean> {
   const chunk = new Uint8Array(CHUNK_BYTES)
-  for (let start = range.from; start < wholeAt; ) {
+  for (let start = range.from; start < wholeAt;) {
     // Align chunks to sector boundaries.
     const end = Math.min((Math.floor(start / CHUNK_BYTES) + 1) * CHUNK_BYTES, range.to)
     const read = await file.read(chunk.subarray(0, end - start), start)
-    for (let at = 0; at < Math.min(read, wholeAt - start); ) {
+    for (let at = 0; at < Math.min(read, wholeAt - start);) {
       const sectorEnd = Math.min(read, (Math.floor((start + at) / SECTOR_BYTES) + 1) * SECTOR_BYTES - start)
       // The missing batch would start with its base offset, whose leading bytes are zero anyway. Those zeros are not
       // evidence of an unwritten sector.

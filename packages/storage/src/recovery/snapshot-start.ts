@@ -82,7 +82,7 @@ class Check {
     let removedCount = 0
     let tail: Place | undefined
     let from = 0
-    for (let index = 0; index < segments.length && (wasCleanShutdown || expected < end); ) {
+    for (let index = 0; index < segments.length && (wasCleanShutdown || expected < end);) {
       const segment = segments[index]!
       // Leave overlapping segments to recovery, which reports them.
       if (from === 0 && segment.baseOffset < expected) return undefined
@@ -236,7 +236,7 @@ async function makeSegment(
     if (source !== undefined) {
       const from = await disk.open(source.file.file, 'read')
       try {
-        for (let position = source.from; position < source.file.sizeBytes; ) {
+        for (let position = source.from; position < source.file.sizeBytes;) {
           const bytes = new Uint8Array(Math.min(COPY_BYTES, source.file.sizeBytes - position))
           const read = await from.read(bytes, position)
           if (read === 0) break

@@ -115,7 +115,7 @@ export class TopicScan implements AsyncIterable<readonly ConsumedRecord[]> {
     const open = new Map<Range, PartitionFeed>(this.#ranges.map((range) => [range, feeds.open(range, range.start)]))
     signal?.addEventListener('abort', wakeup.wake)
     try {
-      for (let checkAtMs = clock.monotonicMs() + CHECK_AFTER_MS; open.size > 0; ) {
+      for (let checkAtMs = clock.monotonicMs() + CHECK_AFTER_MS; open.size > 0;) {
         let hasProgress = false
         for (const [range, feed] of open) {
           signal?.throwIfAborted()

@@ -16,7 +16,7 @@ export function createTimeHeader(timeMs: number): RecordHeader {
   let length = 1
   for (let limit = 10; limit <= timeMs; limit *= 10) length++
   const value = new Uint8Array(length)
-  for (let rest = timeMs; length > 0; ) {
+  for (let rest = timeMs; length > 0;) {
     const next = Math.floor(rest / 10)
     value[--length] = ZERO + (rest - next * 10)
     rest = next

@@ -52,7 +52,7 @@ export class FileWriter {
   /** Appends the rows at these positions. The buffer's layout is the file's, or has only its last columns. */
   async write(buffer: RowBuffer, positions: readonly number[], betweenPages?: () => Promise<void>): Promise<void> {
     const columns = this.columns.slice(-buffer.layout.leaves.length)
-    for (let index = 0; index < positions.length; ) {
+    for (let index = 0; index < positions.length;) {
       const endBytes = this.#groupBytes + PAGE_BYTES
       while (index < positions.length && this.#groupBytes < endBytes) {
         index = this.#fillPages(buffer, columns, positions, index)

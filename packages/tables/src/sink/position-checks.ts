@@ -33,7 +33,7 @@ export async function followPositions(
   const matches = (one: TopicPartition) => (other: TopicPartition) =>
     one.topic === other.topic && one.partition === other.partition
   const results = positions.map((next) => ({ next, gaps: [] as Gap[], losses: [] as Gap[], isReplaced: false }))
-  for (let open = results; open.length > 0; ) {
+  for (let open = results; open.length > 0;) {
     const verdicts = await checkPositions(
       client.cluster,
       open.map(({ next }) => next),

@@ -137,7 +137,7 @@ async function checkContent(storage: RemoteStorage, segment: RemoteSegment): Pro
       throw corruptObject(formatFileName(segment), `its producer snapshot is invalid: ${damage}`)
   }
   const seen = new SeenAborts()
-  for (let offset = segment.startOffset, isAtEnd = false; !isAtEnd; ) {
+  for (let offset = segment.startOffset, isAtEnd = false; !isAtEnd;) {
     const read = await storage.readBatches(segment, { offset, maxBytes: READ_BYTES, minOneBatch: true })
     for (const batch of batches(read.bytes)) seen.add(batch)
     read.memory?.release()

@@ -119,7 +119,7 @@ export async function readToEnd(
   maxBytes = 1024 * 1024,
 ): Promise<Buffer> {
   const pieces: Uint8Array[] = []
-  for (let offset = segment.startOffset; ; ) {
+  for (let offset = segment.startOffset; ;) {
     const { bytes, memory, nextOffset, isAtEnd } = await storage.readBatches(segment, {
       offset,
       maxBytes,

@@ -125,7 +125,7 @@ async function sendAtRate(
   { rate }: LatencyOptions,
 ): Promise<void> {
   const startedAt = performance.now()
-  for (let sent = 0; sent < sentAt.length; ) {
+  for (let sent = 0; sent < sentAt.length;) {
     const due = Math.min(sentAt.length, Math.floor(((performance.now() - startedAt) / 1000) * rate))
     while (sent < due) {
       sentAt[sent++] = performance.now()

@@ -235,7 +235,7 @@ async function topicOn({ client, cluster, topics }: Stage, count: number, ids: r
   const assignmentOf = (size: number) => Array.from({ length: size }, () => ids)
   const first = Math.min(count, PARTITIONS_PER_REQUEST)
   succeeded(await client.admin.topics.create([{ name, assignment: assignmentOf(first) }]))
-  for (let made = first; made < count; ) {
+  for (let made = first; made < count;) {
     const more = Math.min(PARTITIONS_PER_REQUEST, count - made)
     made += more
     succeeded(

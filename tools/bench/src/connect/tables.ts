@@ -128,7 +128,7 @@ async function measureSink(
   await worker.put(name, config)
   let total = 0
   const copy = async (count: number, shops: number) => {
-    for (const end = total + count; total < end; ) {
+    for (const end = total + count; total < end;) {
       const length = Math.min(ROWS_PER_WRITE, end - total)
       await client.produce(
         name,

@@ -43,7 +43,7 @@ const WARM_CPU_SHARE = 0.95
 export async function warmUp({ clusters, options }: Stage, row: string, run: Run): Promise<void> {
   for (const cluster of clusters) {
     let lowestMicros = Number.POSITIVE_INFINITY
-    for (const endMs = performance.now() + options.warmUpSeconds * 1000; performance.now() < endMs; ) {
+    for (const endMs = performance.now() + options.warmUpSeconds * 1000; performance.now() < endMs;) {
       const { perSecond = 0, brokerMicros = 0, compilerPercent = 0 } = await run(cluster)
       const figures = `${perSecond.toFixed(0)} per s, ${brokerMicros.toFixed(1)} µs, ${compilerPercent.toFixed(0)} JIT %`
       process.stderr.write(`${row}, ${cluster.name}: warming up, ${figures}\n`)

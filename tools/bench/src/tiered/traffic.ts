@@ -150,7 +150,7 @@ async function readSteadily(
   const pipeline = await Pipeline.open(target)
   const startedMs = performance.now()
   try {
-    for (let fetchOffset = 0, readBytes = 0; performance.now() - startedMs < seconds * 1000; ) {
+    for (let fetchOffset = 0, readBytes = 0; performance.now() - startedMs < seconds * 1000;) {
       const topics = [{ topic, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: FETCH_BYTES }] }]
       const { responses } = await pipeline.ask(fetchApi, FETCH_VERSION, {
         maxWaitMs: 500,

@@ -99,7 +99,7 @@ class ScenarioRun {
   }
 
   async #catchUp(encode: (record: SourceRecord) => TextRecord[], count: number): Promise<void> {
-    for (let empty = 0; this.#task && empty < EMPTY_POLLS[this.records.length < count ? 'incomplete' : 'complete']; ) {
+    for (let empty = 0; this.#task && empty < EMPTY_POLLS[this.records.length < count ? 'incomplete' : 'complete'];) {
       const polled = await this.#task.poll()
       for (const record of polled) this.records.push(...encode(sourceRecord(record)))
       this.#offset = this.#task.currentOffsets?.()[0]?.offset ?? this.#offset

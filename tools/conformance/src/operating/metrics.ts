@@ -63,7 +63,7 @@ async function makeTraffic(bootstrap: string): Promise<void> {
  */
 async function useShareGroup(client: Client): Promise<void> {
   const consumer = client.shareConsumer({ groupId: 'workers', topics: ['t'] })
-  for (let polls = 0; polls < 2; ) {
+  for (let polls = 0; polls < 2;) {
     await client.produce('t', [{ value: 'job' }])
     if ((await consumer.poll({ timeoutMs: 200 })).length > 0) polls++
   }

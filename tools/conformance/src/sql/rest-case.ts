@@ -209,7 +209,7 @@ class RestCaseRun {
       }
       return groupIds.length < queries.size ? undefined : ends.join()
     }
-    for (let previous: string | undefined; queries.size > 0; ) {
+    for (let previous: string | undefined; queries.size > 0;) {
       const progress = await readProgress()
       if (progress !== undefined && progress === previous) return
       if (performance.now() > deadline) throw new Error('the persistent queries do not finish their input')

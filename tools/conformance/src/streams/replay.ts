@@ -184,7 +184,7 @@ function showRecords(written: readonly WrittenRecord[], steps: readonly number[]
   const inOrder = (records: ShownRecord[]) => {
     const kept = records.filter(({ topic, step }) => !(buffers.has(topic) && step === failedAt))
     const sorted: ShownRecord[] = []
-    for (let start = 0; start < kept.length; ) {
+    for (let start = 0; start < kept.length;) {
       const { topic, step } = kept[start]!
       let end = start + 1
       while (buffers.has(topic) && kept[end]?.topic === topic && kept[end]!.step === step) end++

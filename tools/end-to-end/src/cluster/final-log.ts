@@ -35,7 +35,7 @@ async function readLog(client: Client, partition: number, end: number): Promise<
   const committed = client.read({ topic: TOPIC, partition, from: 0, until: end, isolation: 'read-committed' })
   for await (const { offset } of committed) visible.add(offset)
   const records: Stored[] = []
-  for (let next = 0; next < end; ) {
+  for (let next = 0; next < end;) {
     const bytes = await client.retrying(async () => {
       await client.topic(TOPIC, { fresh: true })
       return fetchFrom(client, TOPIC, partition, next)

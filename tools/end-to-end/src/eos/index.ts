@@ -209,7 +209,7 @@ class ExactlyOnceRun {
   async #whenNothingIsOpen(client: Client): Promise<void> {
     const endMs = performance.now() + 4 * TRANSACTION_MS
     for (const topic of TOPICS) {
-      for (let partition = 0; partition < PARTITIONS; ) {
+      for (let partition = 0; partition < PARTITIONS;) {
         const [all, stable] = await endsOf(client, topic, partition)
         if (all === stable) partition += 1
         else if (performance.now() > endMs) throw new Error(`${topic}-${partition} hangs at ${stable} of ${all}`)

@@ -107,7 +107,7 @@ export class Observer {
 
   /** Compares the result after a few more writes. The source pauses meanwhile, so that the two can become equal. */
   async expectResult(withinMs = CATCH_UP_WITHIN_MS): Promise<void> {
-    for (const enough = this.#writes + 4; this.#writes < enough; ) await this.watch(200)
+    for (const enough = this.#writes + 4; this.#writes < enough;) await this.watch(200)
     await this.withoutWrites(async () => {
       const sinceMs = performance.now()
       await this.eventually(() => this.#compare(sinceMs), withinMs)

@@ -149,7 +149,7 @@ export class ConnectProcess {
   /** Waits until `check` returns a truthy value without throwing. */
   async until(what: string, check: () => unknown, patienceMs = PATIENCE_MS): Promise<void> {
     let reason = ''
-    for (const endMs = performance.now() + patienceMs; performance.now() < endMs && this.#child !== undefined; ) {
+    for (const endMs = performance.now() + patienceMs; performance.now() < endMs && this.#child !== undefined;) {
       try {
         if (await check()) return
       } catch (error) {

@@ -152,7 +152,7 @@ async function consume(
 ): Promise<void> {
   const countMax = options.maxMessages < 0 ? Number.POSITIVE_INFINITY : options.maxMessages
   await emit('startup_complete')
-  for (let count = 0; count < countMax && !stop.aborted; ) {
+  for (let count = 0; count < countMax && !stop.aborted;) {
     const records = await consumer.poll({ timeoutMs: 200, recordsMax: Math.min(500, countMax - count) })
     if (records.length === 0) continue
     count += records.length

@@ -52,7 +52,7 @@ async function consume(client: Client, sorted: SettingsByOwner, options: Options
   const own = { 'group.id': groupId, 'share.acknowledgement.mode': 'explicit' }
   const consumer = client.shareConsumer({ ...sorted.shareConsumer, ...own, topics: [topic], onAcknowledged })
   const countMax = options.maxMessages < 0 ? Number.POSITIVE_INFINITY : options.maxMessages
-  for (let count = 0; count < countMax && !stop.aborted; ) {
+  for (let count = 0; count < countMax && !stop.aborted;) {
     const records = await consumer.poll({ timeoutMs: 200, recordsMax: Math.min(5_000, countMax - count) })
     if (records.length === 0) continue
     count += records.length

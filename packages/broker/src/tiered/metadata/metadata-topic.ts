@@ -263,7 +263,7 @@ export class MetadataTopic {
 
   async #apply({ number }: Shard, state: RemoteMetadata, batches: Uint8Array): Promise<void> {
     const { codecs, logger } = this.#options
-    for (const cursor = new BatchCursor(batches); cursor.moveNext(); ) {
+    for (const cursor = new BatchCursor(batches); cursor.moveNext();) {
       const { view } = cursor
       const decoding = view.isControl ? undefined : codecs.decode(view, BATCH_BYTES_MAX)
       const records = decoding instanceof Promise ? await decoding : decoding

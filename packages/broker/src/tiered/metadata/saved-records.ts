@@ -86,7 +86,7 @@ async function* readBatches(access: LeaderAccess, topic: TopicImage, number: num
     return found
   }
   const endOffset = await findOffset(ListOffsetsTimestamp.LATEST)
-  for (let next = await findOffset(ListOffsetsTimestamp.EARLIEST); next < endOffset; ) {
+  for (let next = await findOffset(ListOffsetsTimestamp.EARLIEST); next < endOffset;) {
     const from = next
     for (const batch of batches(await readAtLeader(access, topic, number, from))) {
       if (!batch.isCrcValid()) throw new KafkaError('CORRUPT_MESSAGE', `${topic.name}-${number} at offset ${next}`)

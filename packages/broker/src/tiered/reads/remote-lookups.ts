@@ -52,9 +52,9 @@ async function scanForMax(
   fromOffset: number,
 ): Promise<TimestampedOffset | undefined> {
   let best: TimestampedOffset | undefined
-  for (let offset = Math.max(fromOffset, segment.startOffset); offset < endOffset; ) {
+  for (let offset = Math.max(fromOffset, segment.startOffset); offset < endOffset;) {
     const read = await storage.readBatches(segment, { offset, maxBytes: SCAN_BYTES, minOneBatch: true })
-    for (const cursor = new BatchCursor(read.bytes); cursor.moveNext() && cursor.view.lastOffset < endOffset; ) {
+    for (const cursor = new BatchCursor(read.bytes); cursor.moveNext() && cursor.view.lastOffset < endOffset;) {
       const { view } = cursor
       if (view.maxTimestamp <= (best?.timestampMs ?? -1)) continue
       const records = await codecs.decode(view, DECOMPRESSED_BYTES_MAX)

@@ -90,7 +90,7 @@ async function scanAhead(parts: ReadParts, remote: RemoteLog, fromOffset: number
       const read = await readRemote(parts, remote, { offset, maxBytes, minOneBatch: true, upTo: 'high-watermark' })
       if (read.sizeBytes === 0) return
       let isDone = false
-      for (const cursor = new BatchCursor(read.chunks[0]!); !isDone && cursor.moveNext(); ) {
+      for (const cursor = new BatchCursor(read.chunks[0]!); !isDone && cursor.moveNext();) {
         isDone = visit(cursor.view) === false
         offset = cursor.view.lastOffset + 1
       }
@@ -167,7 +167,7 @@ async function findSearchEnd(storage: RemoteStorage, segment: RemoteSegment, nex
   const offsetAt = (entry: number) => segment.startOffset + readInt32(index, entry * OFFSET_ENTRY_BYTES)
   const count = index.length / OFFSET_ENTRY_BYTES
   let low = 0
-  for (let high = count; low < high; ) {
+  for (let high = count; low < high;) {
     const middle = (low + high) >>> 1
     if (offsetAt(middle) < nextOffset) low = middle + 1
     else high = middle

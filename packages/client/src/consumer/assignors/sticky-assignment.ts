@@ -54,7 +54,7 @@ export function assignSticky(
   for (const pool of pools) assignRemaining(pool, needsRacksIn(pool))
   // Moving a partition within one `Pool` (topics with the same subscribers) may enable a move within another. Every
   // move reduces the imbalance, so the loop ends.
-  for (let isMoving = true; isMoving; ) {
+  for (let isMoving = true; isMoving;) {
     isMoving = false
     for (const pool of pools) while (moveOne(pool)) isMoving = true
   }

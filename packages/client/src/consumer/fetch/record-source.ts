@@ -303,7 +303,7 @@ export class RecordSource<K, V> {
     let chunkCount = 1
     let inflatedBytes = 0
     const addAll = (next: OpenBatch | undefined): MaybeTaken<ConsumedBatch<K, V>> => {
-      for (let batch = next; ; ) {
+      for (let batch = next; ;) {
         if (batch === undefined) {
           const later = opened.length === 0 ? undefined : partition.buffer.chunks[chunkCount]
           if (later === undefined || sizeBytes + later.sizeBytes > joinedBytesMax)

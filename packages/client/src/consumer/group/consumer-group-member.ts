@@ -226,7 +226,7 @@ export class ConsumerGroupMember implements Membership {
   }
 
   async #settle(): Promise<void> {
-    for (let failureCount = 1; this.#heartbeats.isRunning; ) {
+    for (let failureCount = 1; this.#heartbeats.isRunning;) {
       const target = this.#target
       await this.#losing
       if (!this.#isResolved(target)) await this.#refreshMetadata()

@@ -216,7 +216,7 @@ export class PositionFinder {
   }
 
   async #run(): Promise<void> {
-    for (let failureCount = 0; !this.#isClosed; ) {
+    for (let failureCount = 0; !this.#isClosed;) {
       this.#isDue = false
       const missing = this.#options.partitions().filter((one) => this.#needsPosition(one))
       if (missing.length === 0) return

@@ -79,7 +79,7 @@ for (const { from, to, plugin, launch, tags, format } of CASES) {
       await scene.start()
     }
     const stepUntilRead = async (rowCount: number) => {
-      for (const wanted = countRowsRead() + rowCount; countRowsRead() < wanted; ) await scene.step()
+      for (const wanted = countRowsRead() + rowCount; countRowsRead() < wanted;) await scene.step()
     }
     /** Fails unless the reader's index still exists. */
     const dropIndex = (table = 't') =>
@@ -348,7 +348,7 @@ for (const { from, to, plugin, launch, tags, format } of CASES) {
       await stepUntilRead(5)
       for (const clause of [`${dropKey}, ADD PRIMARY KEY (b, id)`, dropKey, 'ADD PRIMARY KEY (id)']) {
         await run(source, 'UPDATE t SET b = b + 5000000000', `ALTER TABLE t ${clause}`)
-        for (const readCount = scene.countReads('t'); scene.countReads('t') === readCount; ) await scene.step()
+        for (const readCount = scene.countReads('t'); scene.countReads('t') === readCount;) await scene.step()
         while (scene.stateOf('t')?.state === 'reading') {
           expect(await listIds()).toHaveLength(ROW_COUNT)
           await scene.step()

@@ -46,7 +46,7 @@ function summarize(record: SourceRecord): string {
 /** Polls until `count` records have arrived, and validates each against its schema with a converter. */
 async function take(task: SourceTask, count: number): Promise<SourceRecord[]> {
   const records: SourceRecord[] = []
-  for (const endMs = performance.now() + PATIENCE_MS; records.length < count && performance.now() < endMs; ) {
+  for (const endMs = performance.now() + PATIENCE_MS; records.length < count && performance.now() < endMs;) {
     records.push(...(await task.poll().catch(ignoreRetriable)).map(sourceRecord))
   }
   for (const { topic, valueSchema, value } of records) await json.fromConnectData(topic, valueSchema, value)

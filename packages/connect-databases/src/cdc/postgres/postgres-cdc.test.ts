@@ -33,7 +33,7 @@ function summaryOf(records: readonly SourceRecord[]): string[] {
 /** Polls until `count` records have arrived, and validates each against its schema with a converter. */
 async function take(task: SourceTask, count: number): Promise<SourceRecord[]> {
   const records: SourceRecord[] = []
-  for (const endMs = performance.now() + PATIENCE_MS; records.length < count && performance.now() < endMs; ) {
+  for (const endMs = performance.now() + PATIENCE_MS; records.length < count && performance.now() < endMs;) {
     records.push(...(await task.poll()).map(sourceRecord))
   }
   for (const { topic, keySchema, key, valueSchema, value } of records) {
@@ -363,7 +363,7 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     /** Polls until `isDone` accepts the records of the tables other than the signal table. */
     async function takeUntil(task: SourceTask, isDone: (summary: string[]) => boolean): Promise<SourceRecord[]> {
       const records: SourceRecord[] = []
-      for (const endMs = performance.now() + PATIENCE_MS; !isDone(summaryOf(records)) && performance.now() < endMs; )
+      for (const endMs = performance.now() + PATIENCE_MS; !isDone(summaryOf(records)) && performance.now() < endMs;)
         records.push(...(await task.poll()).map(sourceRecord).filter(({ topic }) => !topic.endsWith('signals')))
       return records
     }

@@ -39,7 +39,7 @@ export function statementsOf(
   checksKey?: (plan: RowPlan) => boolean,
 ): Statement[] {
   const statements: Statement[] = []
-  for (let start = 0; start < rows.length; ) {
+  for (let start = 0; start < rows.length;) {
     const first = rows[start]!
     const { plan } = first
     const end = runEnd(rows, start, dialect, batchSize)

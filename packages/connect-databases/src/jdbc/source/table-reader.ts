@@ -194,7 +194,7 @@ export class TableReader {
       })
     const scan: OffsetScan = async (after, last, visit) => {
       const cursor = await connection.openCursor(select(after, last))
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         const rows = await cursor.read(RECENT_ROWS_PER_TABLE)
         for (const row of rows) visit(watermark.offsetOf(row))
         hasMore = rows.length === RECENT_ROWS_PER_TABLE

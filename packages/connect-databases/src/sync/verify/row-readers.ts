@@ -35,7 +35,7 @@ export async function* scanTable(
   const items = columns.map((column) => (column === undefined ? 'NULL' : selectExactly(column, dialect)))
   const cursor = await connection.openCursor(`SELECT ${items.join(', ')} FROM ${from}`)
   const bits = columns.flatMap((column, index) => (dialect.name === 'MySQL' && column?.typeName === 'bit' ? index : []))
-  for (let count = 16; ; ) {
+  for (let count = 16; ;) {
     const rows = await cursor.read(count)
     yield bits.length === 0
       ? rows

@@ -72,7 +72,7 @@ export function awaitOwner(
   const { pid, needsLease } = checkOwner(file.content, excludesSelf)
   if (!needsLease) return pid
   const cell = new Int32Array(new SharedArrayBuffer(4))
-  for (const deadlineMs = performance.now() + leaseMs; performance.now() < deadlineMs; ) {
+  for (const deadlineMs = performance.now() + leaseMs; performance.now() < deadlineMs;) {
     Atomics.wait(cell, 0, 0, LEASE_POLL_MS)
     const now = readLockFile(path)
     if (now === undefined) return undefined

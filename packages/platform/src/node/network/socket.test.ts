@@ -86,7 +86,7 @@ it('loses no byte of direct writes when the peer reads late', async () => {
   socket.setHandlers({ onData: () => undefined, onClose: () => undefined })
   const chunks = [Buffer.alloc(4_999), Buffer.alloc(25_003)]
   const expected: Buffer[] = []
-  for (let isSent = true; isSent; ) {
+  for (let isSent = true; isSent;) {
     for (const chunk of chunks) chunk.fill(expected.length % 251)
     expected.push(Buffer.concat(chunks))
     isSent = socket.writeNow(chunks)

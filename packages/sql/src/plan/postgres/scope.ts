@@ -188,7 +188,7 @@ export class FromScope {
       [...required, ...(joinType === 'LEFT' ? listEqualities(on) : [])].some(
         ([column]) => column.startsWith(`${id}.`) && known.has(column),
       )
-    for (let size = -1; !hasFull && size < known.size + fixed.size; ) {
+    for (let size = -1; !hasFull && size < known.size + fixed.size;) {
       size = known.size + fixed.size
       for (const [a, b] of required) if (known.has(a)) known.add(b)
       for (const [position, member] of members.entries()) {

@@ -161,7 +161,7 @@ class TableCopy {
   /** Ends a read, and deletes the rows that it has not found. */
   *#removeUnread(): Iterable<Update> {
     const { readNumber } = this.#state
-    for (let from: Uint8Array | null = null, isDone = false; !isDone; ) {
+    for (let from: Uint8Array | null = null, isDone = false; !isDone;) {
       // The store must not change while it is scanned.
       const unread: Entry[] = []
       isDone = true

@@ -102,7 +102,7 @@ class Generator {
     await producer.begin()
     await producer.abort()
     let count = await this.#readCount()
-    for (let dueMs = clock.monotonicMs(); count < rowCount; ) {
+    for (let dueMs = clock.monotonicMs(); count < rowCount;) {
       await this.#waitForReader()
       const end = Math.min(rowCount, count + Math.ceil((rowsPerSecond * TICK_MS) / 1000))
       const records: RecordToSend[] = []
@@ -146,7 +146,7 @@ class Generator {
   }
 
   async #waitForSilence(): Promise<void> {
-    for (let before: number | undefined; ; ) {
+    for (let before: number | undefined; ;) {
       await this.#sleep(TAKE_OVER_AFTER_MS)
       const end = await this.#readEnd()
       if (end === before) return

@@ -58,7 +58,7 @@ export class ThreadWatermarks {
       const inputs = this.#watermarkOf(local)
       local.heldBy = inputs.heldBy
       if (!time.isHeldBack && inputs.time > time.watermark) time.raise(inputs.time)
-      for (let hasWork = isDue && (time.isBehind(inputs) || time.mayHaveDueResults); hasWork; ) {
+      for (let hasWork = isDue && (time.isBehind(inputs) || time.mayHaveDueResults); hasWork;) {
         hasWork = await task.advanceWatermark(inputs)
         if (task.timers.isBehind) return true
         if (hasWork && clock.monotonicMs() - startMs >= SLICE_MS) return true

@@ -139,7 +139,7 @@ export class PackedKeys {
     for (let at = start + 1; at < end && common > depth; at++) {
       const from = starts[order[at]!]!
       const limit = Math.min(common, starts[order[at]! + 1]! - from)
-      for (common = depth; common < limit && bytes[from + common] === bytes[first + common]; ) common++
+      for (common = depth; common < limit && bytes[from + common] === bytes[first + common];) common++
     }
     return common
   }

@@ -4,9 +4,9 @@ import type { Trial } from './random-program.ts'
 /** Minimizes a program by removing steps, settings and input records for as long as `stillDiffers` returns true. */
 export async function shrink(trial: Trial, stillDiffers: (trial: Trial) => Promise<boolean>): Promise<Trial> {
   let smallest = trial
-  for (let hasShrunk = true; hasShrunk; ) {
+  for (let hasShrunk = true; hasShrunk;) {
     hasShrunk = false
-    for (let index = 0; index < simplifications(smallest).length; ) {
+    for (let index = 0; index < simplifications(smallest).length;) {
       const candidate = simplifications(smallest)[index]!
       if (await stillDiffers(candidate)) [smallest, hasShrunk] = [candidate, true]
       else index++

@@ -93,7 +93,7 @@ export class AgedClient {
   /** Returns the keys that have a committed value. */
   async readKeys(leader: number, startOffset: number): Promise<Set<string>> {
     const keys = new Set<string>()
-    for (let offset = startOffset; ; ) {
+    for (let offset = startOffset; ;) {
       const { records, abortedTransactions } = await this.fetch(leader, offset)
       if (!records?.length) return keys
       let aborted = abortedTransactions ?? []
@@ -104,7 +104,7 @@ export class AgedClient {
         )
         if (batch.isControl) aborted = aborted.filter((each) => !own.includes(each))
         if (batch.isControl || own.length > 0) continue
-        for (const cursor = batch.recordCursor(); cursor.moveNext(); ) {
+        for (const cursor = batch.recordCursor(); cursor.moveNext();) {
           keys[cursor.value === null ? 'delete' : 'add'](Buffer.from(cursor.key!).toString())
         }
       }

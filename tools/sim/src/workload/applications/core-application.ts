@@ -100,7 +100,7 @@ export function startCoreApplication(host: ApplicationHost): Application {
       await pipeline(createReadStream(consumer, plan.readsAhead ? { highWaterMark: 16 } : {}), storeAll)
     } else if (way === 'poll') {
       // Only the next poll marks the records as processed, so the loop ends after an empty one.
-      for (let count = 1; count > 0 || !options.signal.aborted; ) {
+      for (let count = 1; count > 0 || !options.signal.aborted;) {
         const records = await consumer.poll({ timeoutMs: 3_000 })
         count = records.length
         await handle(records).catch(async (error: unknown) => {

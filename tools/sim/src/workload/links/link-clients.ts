@@ -71,7 +71,7 @@ export class LinkClients {
 
   /** Commits the end of partition 0 for the group, once more after the writers were told to stop. */
   async commitOffsets(client: Client): Promise<void> {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       await this.#stage.world.sleep(this.#random.integer(1_000))
       isLast = this.isEnding
       await retry(this.#stage, async () => {

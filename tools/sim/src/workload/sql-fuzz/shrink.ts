@@ -16,7 +16,7 @@ export async function shrink(failed: FuzzCase, fails: (candidate: FuzzCase) => P
   }
   const removeParts = async (list: 'faults' | 'records') => {
     for (let size = smallest[list].length; size > 0; size = Math.min(size >> 1, smallest[list].length)) {
-      for (let start = 0; start < smallest[list].length; )
+      for (let start = 0; start < smallest[list].length;)
         if (!(await attempt({ [list]: smallest[list].toSpliced(start, size) }))) start += size
     }
   }

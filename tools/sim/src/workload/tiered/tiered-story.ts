@@ -200,7 +200,7 @@ export class TieredStory {
       await steps.until(`${ledger.name} accepts a record`, () => this.#producer.write(index))
       let offset = 0
       await steps.until(`${ledger.name} can be read up to ${ledger.end}`, async () => {
-        for (let before = -1; before < offset && offset < ledger.end; ) {
+        for (let before = -1; before < offset && offset < ledger.end;) {
           before = offset
           offset = await this.#consumer.read(index, offset)
         }

@@ -133,7 +133,7 @@ export async function readAll(caller: Caller, stage: TransactionsStage): Promise
   const views: CommittedView[] = []
   for (const place of PARTITIONS) {
     const records: { offset: number; text: string }[] = []
-    for (let offset = 0; ; ) {
+    for (let offset = 0; ;) {
       const read = await readCommitted(caller, place, offset)
       if (read === undefined) {
         await stage.world.sleep(10)

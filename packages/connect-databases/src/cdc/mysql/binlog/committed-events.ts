@@ -121,7 +121,7 @@ export class CommittedEvents {
   *#replay(transaction: LoggedTransaction, adjust: (event: BinlogEvent) => BinlogEvent | undefined): Steps {
     const { file, start, firstType, events, undone } = transaction
     if (events === undefined) yield () => this.#open(file, start)
-    for (let index = 0, range = 0; index < transaction.count; ) {
+    for (let index = 0, range = 0; index < transaction.count;) {
       const event = events?.[index] ?? (yield* this.#take())
       if (index === 0 && event.type !== firstType) {
         // The server first sends events that describe the file.

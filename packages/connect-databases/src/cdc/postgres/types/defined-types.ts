@@ -53,7 +53,7 @@ export async function readDefinedTypes(
 ): Promise<(oid: number) => DefinedType[]> {
   const found = new Map<number, DefinedType>()
   const isMissing = (oid: number) => oid >= FIRST_USER_OID && !found.has(oid)
-  for (let missing = oids.filter(isMissing); missing.length > 0; ) {
+  for (let missing = oids.filter(isMissing); missing.length > 0;) {
     const types = (await client.rows(DEFINITIONS, [`{${missing}}`])).map(([arrayOid, json]) => {
       const type = parse(json!) as DefinedType
       found.set(type.oid, type).set(Number(arrayOid), type)
