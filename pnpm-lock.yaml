@@ -189,9 +189,6 @@ catalogs:
     '@biomejs/biome':
       specifier: 2.6.13
       version: 2.6.13
-    '@bokuweb/zstd-wasm':
-      specifier: 0.0.27
-      version: 0.0.27
     '@bufbuild/cel':
       specifier: 0.6.2
       version: 0.6.2
@@ -451,15 +448,12 @@ catalogs:
 overrides:
   '@mongodb-js/zstd': 1.2.2
 
-pnpmfileChecksum: sha256-jzvWvAT4KXhF/stx1vG6E88yKD9xYfrv8z4JBFN55Cw=
+pnpmfileChecksum: sha256-3CDjkMaO6a/pXOiz64hS+GRUi+aN/zGOh8ztzPZuYPk=
 
 importers:
 
   .:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 0.0.27
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -618,9 +612,6 @@ importers:
 
   apps/broker:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -698,9 +689,6 @@ importers:
 
   apps/cli:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -856,9 +844,6 @@ importers:
 
   apps/connect-worker:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -915,9 +900,6 @@ importers:
 
   apps/console:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -965,9 +947,6 @@ importers:
 
   apps/rest-proxy:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -1012,9 +991,6 @@ importers:
 
   apps/schema-registry:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -1056,9 +1032,6 @@ importers:
 
   apps/sql-server:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -2083,9 +2056,6 @@ importers:
 
   packages/protocol:
     dependencies:
-      '@bokuweb/zstd-wasm':
-        specifier: 'catalog:'
-        version: 0.0.27
       '@mongodb-js/zstd':
         specifier: 1.2.2
         version: 1.2.2
@@ -3283,9 +3253,6 @@ packages:
     engines: {node: '>=14.21.3'}
     cpu: [x64]
     os: [win32]
-
-  '@bokuweb/zstd-wasm@0.0.27':
-    resolution: {integrity: sha512-GDm2uOTK3ESjnYmSeLQifJnBsRCWajKLvN32D2ZcQaaCIJI/Hse9s74f7APXjHit95S10UImsRGkTsbwHmrtmg==}
 
   '@borewit/text-codec@1.0.0':
     resolution: {integrity: sha512-pUdMADLizaWPvHsfdzbbOSjVwUoc6giqbMJlqXKNfWL9BlZ6ylKVDtHyb+AexhtlweGIsbobALKvhaBqbcq7fA==}
@@ -4887,7 +4854,7 @@ packages:
 
   cac@7.1.1:
     resolution: {integrity: sha512-8zc+h51HxpodKsA7L4PpBNd+9qlrfuUcyUDE5a793BJfN4NZgwk7v9NmrY3ptZ+Sk0+ToigxSzkb47AsEgyizw==}
-    engines: {node: '>=26.0.0'}
+    engines: {node: '>=20.19.0'}
 
   cache-content-type@1.0.1:
     resolution: {integrity: sha512-IKufZ1o4Ut42YUrZSo8+qnMTrFuKkvyoLXUywKz9GJ5BrhOFGhLdkx9sG4KAnVvbY6kEcSFjLQul+DVmBm2bgA==}
@@ -5122,7 +5089,7 @@ packages:
 
   entities@8.1.0:
     resolution: {integrity: sha512-kxL7msIffSuh9aaFAMD7rxAIuTRMAHMeBtgHW2yUdWw732ZNh4MehkF2gdjvtdmikkaIP9bFDDJOPlsvm7avrA==}
-    engines: {node: '>=26.0.0'}
+    engines: {node: '>=20.19.0'}
 
   es-define-property@1.0.3:
     resolution: {integrity: sha512-VfNM3YqmGziQatDE/xR8SnPdaDE7oZdX4qG3oWt+MjfKNfHo7GnDTtYopW2j0xFfYKeIbwSVN6zwVqDpgAbvTw==}
@@ -6963,8 +6930,6 @@ snapshots:
 
   '@biomejs/cli-win32-x64@2.6.13':
     optional: true
-
-  '@bokuweb/zstd-wasm@0.0.27': {}
 
   '@borewit/text-codec@1.0.0': {}
 

@@ -8,7 +8,6 @@ packages:
 catalog:
   "@aws-sdk/client-s3": 3.1203.0
   "@biomejs/biome": 2.6.13
-  "@bokuweb/zstd-wasm": 0.0.27
   "@bufbuild/cel": 0.6.2
   "@bufbuild/protobuf": 2.17.0
   "@changesets/cli": 3.2.0

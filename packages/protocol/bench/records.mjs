@@ -7,7 +7,7 @@
  *
  * It runs the built output, as a broker does. Each row is the best of several rounds, to reduce noise from other load.
  */
-import { compressSync, decompressSync, loadSyncCodecs } from '@ottla/protocol/compression'
+import { compressSync, decompressSync } from '@ottla/protocol/compression'
 import { BatchCursor, batches, RecordBatchBuilder } from '@ottla/protocol/record'
 
 const RECORDS_PER_BATCH = 1_000
@@ -97,7 +97,6 @@ function bestRate(work) {
   return best * 1_000
 }
 
-await loadSyncCodecs()
 for (const [name, work] of Object.entries(rows)) {
   console.log(`${name.padEnd(44)} ${(bestRate(work) / 1e6).toFixed(2).padStart(8)} million/s`)
 }

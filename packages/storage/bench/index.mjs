@@ -21,7 +21,7 @@ for (const name of ['main', 'tasks']) {
     platform: 'node',
     format: 'esm',
     conditions: ['source'],
-    external: ['@node-rs/crc32', 'snappy', 'lz4-napi', '@mongodb-js/zstd', '@bokuweb/zstd-wasm'],
+    external: ['@node-rs/crc32', 'snappy', 'lz4-napi', '@mongodb-js/zstd'],
     banner: {
       js: "import { createRequire as bundleRequire } from 'node:module'; const require = bundleRequire(import.meta.url)",
     },

@@ -4,7 +4,6 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import * as zlib from 'node:zlib'
 import { adopt, workspaceFolder } from '@ottla/rig'
 import { parseCodeBlocks, readCodeBlocks, runMarkOf } from '@ottla/rig/code-blocks'
 import { startBroker } from '@ottla/testing'
@@ -124,11 +123,10 @@ describe("the examples of the client's guide and READMEs, bundled and without no
     expect([...new Set(stdout.split('\n'))]).toEqual([...expected, ''])
   })
 
-  test('every codec works, or says what it needs', async () => {
+  test('every codec works', async () => {
     await using kafka = await startBroker({ timeout })
     const { code, stdout } = await launch(everyCodec, { BROKERS: kafka.brokers.join() }).ended
-    const zstd = 'zstdCompress' in zlib ? 'zstd true' : expect.stringContaining('install @bokuweb/zstd-wasm')
-    expect([code, ...stdout.trim().split('\n')]).toEqual([0, 'gzip true', 'snappy true', 'lz4 true', zstd])
+    expect([code, ...stdout.trim().split('\n')]).toEqual([0, 'gzip true', 'snappy true', 'lz4 true', 'zstd true'])
   })
 
   test('an outage is logged to stderr unless logger is false', async () => {

@@ -1,6 +1,6 @@
 import { brotliDecompressSync, gunzipSync } from 'node:zlib'
 import type { RecordToProduce } from '@ottla/client'
-import { decompressSync, loadSyncCodecs } from '@ottla/protocol/compression'
+import { decompressSync } from '@ottla/protocol/compression'
 import { atLine, headersOfText, isExport, type RowOptions, rowRecords } from '@ottla/record-io'
 import { asyncBufferFromFile, parquetMetadataAsync, parquetReadObjects, parquetSchema } from 'hyparquet'
 import { InputError, UsageError } from '../errors/user-errors.ts'
@@ -62,7 +62,6 @@ export async function* parquetEntries(
     scales.has(name) ? decimalOf(row[name], scales.get(name)!) : jsonOf(row[name])
   const ofCells = isExport(columns, options) ? undefined : rowRecords(columns, options)
   const recordOf = (row: Row) => ofCells?.(columns.map((name) => cellOf(row, name))) ?? exportedRecord(row)
-  await loadSyncCodecs()
   let rowStart = 0
   for (const group of metadata.row_groups) {
     const rowEnd = rowStart + Number(group.num_rows)

@@ -1,16 +1,13 @@
 import type { PartitionImage } from '@ottla/metadata'
 import { MemoryPool, SharedMemory } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { endTransactionBatch, RecordBatchBuilder } from '@ottla/protocol/record'
 import { DEFAULT_LOG_CONFIG, type ReadLimit } from '@ottla/storage'
 import { openTestManager } from '@ottla/storage/testing'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { partitionImage } from '../testing/partition-image.ts'
 import { TestInSync } from '../testing/test-in-sync.ts'
 import { Partition, type PartitionWatcher } from './partition.ts'
-
-beforeAll(loadSyncCodecs)
 
 const BROKER = 1
 const OTHER = 2

@@ -4,7 +4,6 @@ import { loadBalancer } from '@ottla/controller'
 import { noteSituation, type Platform } from '@ottla/platform'
 import type { SimulatedNode, World } from '@ottla/platform/simulated'
 import { SpoilingPool } from '@ottla/platform/testing'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { synchronousCodecs } from '@ottla/storage'
 import { loadAuthentication } from '../authentication/node-security.ts'
 import { Broker } from '../broker.ts'
@@ -78,7 +77,6 @@ export class SimulatedBroker {
   /** Preloads the lazily loaded modules, because the simulator cannot wait for real files. */
   static async prepare(world: World, options: SimulatedBrokerOptions = {}): Promise<SimulatedBroker> {
     await Promise.all([
-      loadSyncCodecs(),
       loadAuthentication(),
       loadBalancer(),
       loadLinkService(),

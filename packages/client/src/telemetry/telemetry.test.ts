@@ -1,6 +1,6 @@
 import { World } from '@ottla/platform/simulated'
 import { type MessageInput, uuidFromBytes } from '@ottla/protocol'
-import { decompressSync, loadSyncCodecs } from '@ottla/protocol/compression'
+import { decompressSync } from '@ottla/protocol/compression'
 import {
   type GetTelemetrySubscriptionsResponse,
   getTelemetrySubscriptionsApi,
@@ -10,7 +10,7 @@ import {
   pushTelemetryApi,
   pushTelemetryRequest,
 } from '@ottla/protocol/messages'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { Client } from '../client.ts'
 import { ScriptedBroker } from '../testing/scripted-broker.ts'
 
@@ -84,8 +84,6 @@ function namesIn({ compressionType, metrics }: PushTelemetryRequest): string[] {
 }
 
 describe('Telemetry', () => {
-  beforeAll(() => loadSyncCodecs())
-
   it('pushes the requested metrics compressed at the requested interval, and once more on close', async () => {
     const wanted = {
       ...all,

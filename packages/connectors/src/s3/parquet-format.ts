@@ -1,6 +1,6 @@
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib'
 import { DataError } from '@ottla/connect'
-import { compressSync, loadSyncCodecs } from '@ottla/protocol/compression'
+import { compressSync } from '@ottla/protocol/compression'
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer'
 import { bySchema, type ObjectFormat } from './object-format.ts'
 import { parquetColumn } from './parquet-column.ts'
@@ -29,9 +29,8 @@ const compressors = {
   ZSTD: (page: Uint8Array) => compressSync('zstd', page),
 }
 
-export async function parquetFormat(settings: S3Settings): Promise<ObjectFormat<ParquetRow>> {
+export function parquetFormat(settings: S3Settings): ObjectFormat<ParquetRow> {
   const [codec, extension] = codecs[settings['parquet.codec']]
-  if (codec === 'ZSTD') await loadSyncCodecs()
   const compiled = bySchema((schema) => {
     if (schema === null) throw new DataError('ParquetFormat needs records with a schema, and this one has none')
     const isStruct = schema.type === 'struct'

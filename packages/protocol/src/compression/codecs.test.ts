@@ -1,12 +1,10 @@
 import { runInNewContext } from 'node:vm'
 import fc from 'fast-check'
-import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import type { MaybePromise } from './codec.ts'
-import { compress, compressSync, decompress, decompressParts, decompressSync, loadSyncCodecs } from './codecs.ts'
+import { compress, compressSync, decompress, decompressParts, decompressSync } from './codecs.ts'
 import { type CompressionType, compressionById, compressionIds } from './compression-type.ts'
 import { DecompressionError } from './decompression-error.ts'
-
-beforeAll(loadSyncCodecs)
 
 const LIMIT = 64 * 1024 * 1024
 const packing = compressionById.filter((type) => type !== 'none')

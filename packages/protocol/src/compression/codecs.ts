@@ -5,7 +5,7 @@ import { gzip, gzipContentBytes, gzipParts } from './gzip.ts'
 import { lz4, lz4Parts } from './lz4.ts'
 import { none } from './none.ts'
 import { snappy, snappyParts } from './snappy.ts'
-import { loadZstdSync, zstd, zstdParts } from './zstd.ts'
+import { zstd, zstdParts } from './zstd.ts'
 import { boundZstd } from './zstd-frame.ts'
 
 const codecs: Readonly<Record<CompressionType, Codec>> = { none, gzip, snappy, lz4, zstd }
@@ -71,9 +71,9 @@ export function decompressSync(type: CompressionType, bytes: Uint8Array, options
   return plain(codecs[type].decompressSync(bytes, options))
 }
 
-/** Loads the libraries that the synchronous functions need. Await it once before using them; further calls are free. */
-export async function loadSyncCodecs(): Promise<void> {
-  await loadZstdSync()
+/** @deprecated The synchronous functions need no preparation. */
+export function loadSyncCodecs(): Promise<void> {
+  return Promise.resolve()
 }
 
 /** Converts a library's promise to this realm's `Promise`. Under Jest the two differ, which breaks `instanceof`. */

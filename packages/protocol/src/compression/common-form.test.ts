@@ -1,9 +1,7 @@
 import { gzipSync } from 'node:zlib'
 import { expect, test } from 'vitest'
-import { compressSync, loadSyncCodecs } from './codecs.ts'
+import { compressSync } from './codecs.ts'
 import { hasCommonForm, hasLinkedBlocks } from './common-form.ts'
-
-await loadSyncCodecs()
 
 const content = new Uint8Array(200_000).map((_, index) => (index % 251) ^ (index >>> 9))
 

@@ -1,10 +1,8 @@
 import fc from 'fast-check'
-import { beforeAll, describe, expect, test } from 'vitest'
-import { compressSync, loadSyncCodecs } from './codecs.ts'
+import { describe, expect, test } from 'vitest'
+import { compressSync } from './codecs.ts'
 import { DecompressionError } from './decompression-error.ts'
 import { boundZstd } from './zstd-frame.ts'
-
-beforeAll(loadSyncCodecs)
 
 const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join(''), 'hex'))
 const magic = '28b52ffd'

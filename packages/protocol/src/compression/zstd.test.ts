@@ -1,10 +1,7 @@
 import { describe, expect, test } from 'vitest'
-import { requireLibrary } from '../native-library.ts'
 import { DecompressionError } from './decompression-error.ts'
-import { loadZstdSync, type NativeZstd, zstd, zstdByWasm } from './zstd.ts'
+import { zstd } from './zstd.ts'
 import { boundZstd } from './zstd-frame.ts'
-
-await loadZstdSync()
 
 const hex = (...parts: string[]) => new Uint8Array(Buffer.from(parts.join(''), 'hex'))
 const streamed = '28b52ffd0058'
@@ -107,21 +104,13 @@ function streamedFrameOf(content: Uint8Array): Uint8Array {
   return new Uint8Array([...frame.subarray(0, 4), descriptor & 0x04, 0x68, ...frame.subarray(blocksStart)])
 }
 
-test("the WebAssembly fallback and the native library read each other's output", async () => {
-  const bytes = new TextEncoder().encode('tide and time '.repeat(2_000))
-  const libraries = [requireLibrary<NativeZstd>('@mongodb-js/zstd/bindings.js'), zstdByWasm()]
-  for (const [writer, reader] of [libraries, libraries.toReversed()]) {
-    expect(Buffer.compare(await reader!.decompress(await writer!.compress(bytes, 3)), bytes)).toBe(0)
-  }
-})
-
-test('shares the WebAssembly library with another copy of this module', async () => {
-  const content = new TextEncoder().encode('order '.repeat(1_000))
-  const compressed = await zstdByWasm().compress(content, 3)
-  const path = './zstd.ts?copy'
-  const copy: { zstdByWasm: typeof zstdByWasm } = await import(path)
-  for (let count = 0; count < 20; count += 1) {
-    expect(await copy.zstdByWasm().decompress(compressed)).toEqual(content)
-    await new Promise(setImmediate)
-  }
+test('decompresses large content in several frames on another thread', async () => {
+  const parts = ['tide ', 'time '].map((word) => new TextEncoder().encode(word.repeat(100_000)))
+  const skippable = hex('502a4d18', '02000000', '0000')
+  const frames = Buffer.concat([zstd.compressSync(parts[0]!, {}), skippable, streamedFrameOf(parts[1]!)])
+  const content = zstd.decompress(frames, { limitBytes: 2_000_000 })
+  expect(content).toBeInstanceOf(Promise)
+  expect(Buffer.compare(await content, Buffer.concat(parts))).toBe(0)
+  frames.fill(0xff, frames.length - 3)
+  expect(await kindOf(() => zstd.decompress(frames, { limitBytes: 2_000_000 }))).toBe('corrupt')
 })

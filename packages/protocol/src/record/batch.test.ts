@@ -1,12 +1,10 @@
-import { beforeAll, describe, expect, test } from 'vitest'
-import { DecompressionError, loadSyncCodecs } from '../compression/index.ts'
+import { describe, expect, test } from 'vitest'
+import { DecompressionError } from '../compression/index.ts'
 import { BatchCursor, BatchView, batches } from './batch.ts'
 import { CorruptBatchError } from './corrupt-batch-error.ts'
 import { MessageSetBuilder } from './message-set-builder.ts'
 import { RecordCursor } from './record.ts'
 import { RecordBatchBuilder, type RecordBatchOptions } from './record-batch-builder.ts'
-
-beforeAll(loadSyncCodecs)
 
 const bytesOf = (text: string) => new TextEncoder().encode(text)
 

@@ -259,7 +259,7 @@ export class BatchView {
     return decompressed instanceof Uint8Array ? open(decompressed) : decompressed.then(open)
   }
 
-  /** The synchronous form of `decodedRecords`. For zstd, await `loadSyncCodecs` first. */
+  /** The synchronous form of `decodedRecords`. */
   decodedRecordsSync(limitBytes: number, room?: Room, mode?: DecodeMode): RecordIterator {
     const compression = this.knownCompression()
     if (compression === 'none') return this.plainRecords()

@@ -1,13 +1,11 @@
 import { readFileSync } from 'node:fs'
-import { beforeAll, describe, expect, test } from 'vitest'
-import { type CompressionType, DecompressionError, loadSyncCodecs } from '../compression/index.ts'
+import { describe, expect, test } from 'vitest'
+import { type CompressionType, DecompressionError } from '../compression/index.ts'
 import { type BatchView, batches } from './batch.ts'
 import { convertToV2, convertToV2Sync, downConvert, downConvertSync } from './convert.ts'
 import { DownConversionError } from './down-conversion-error.ts'
 import { MessageSetBuilder } from './message-set-builder.ts'
 import { RecordBatchBuilder } from './record-batch-builder.ts'
-
-beforeAll(loadSyncCodecs)
 
 interface DownConverted {
   readonly magic: number

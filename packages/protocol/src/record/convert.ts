@@ -36,7 +36,7 @@ export function convertToV2(bytes: Uint8Array, options: ConvertOptions): MaybePr
   return rebatch(sources, options).build()
 }
 
-/** The synchronous form of `convertToV2`. For zstd, await `loadSyncCodecs` first. */
+/** The synchronous form of `convertToV2`. */
 export function convertToV2Sync(bytes: Uint8Array, options: ConvertOptions): Uint8Array {
   const budget = new Budget(options.limitBytes)
   const sources = [...batches(bytes)].map((batch) => budget.spend(batch.decodedRecordsSync(budget.leftBytes), bytes))

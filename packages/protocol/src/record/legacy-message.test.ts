@@ -1,7 +1,7 @@
 import fc from 'fast-check'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { compressSync } from '../compression/codecs.ts'
-import { DecompressionError, loadSyncCodecs } from '../compression/index.ts'
+import { DecompressionError } from '../compression/index.ts'
 import { crc32 } from '../hashes/crc32.ts'
 import { batches } from './batch.ts'
 import { LEGACY_ATTRIBUTES_AT, LEGACY_CRC_AT, LEGACY_TIMESTAMP_AT, LENGTH_AT, MAGIC_AT } from './batch-header.ts'
@@ -9,8 +9,6 @@ import { CorruptBatchError } from './corrupt-batch-error.ts'
 import { writeInt32, writeInt64 } from './fixed-int.ts'
 import { LegacyRecordCursor, standsAlone } from './legacy-message.ts'
 import { MessageSetBuilder } from './message-set-builder.ts'
-
-beforeAll(loadSyncCodecs)
 
 const LIMIT_BYTES = 1_000_000
 const bytesOf = (text: string) => new TextEncoder().encode(text)

@@ -1,10 +1,8 @@
 import fc from 'fast-check'
-import { beforeAll, describe, expect, test } from 'vitest'
-import { compressionById, loadSyncCodecs } from '../compression/index.ts'
+import { describe, expect, test } from 'vitest'
+import { compressionById } from '../compression/index.ts'
 import { batches } from './batch.ts'
 import { RecordBatchBuilder } from './record-batch-builder.ts'
-
-beforeAll(loadSyncCodecs)
 
 const bytes = (maxLength: number) => fc.uint8Array({ maxLength })
 const nullable = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: null })

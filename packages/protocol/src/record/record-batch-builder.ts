@@ -155,7 +155,7 @@ export class RecordBatchBuilder {
     return compressed instanceof Uint8Array ? this.finishWith(compressed) : compressed.then((b) => this.finishWith(b))
   }
 
-  /** The synchronous form of `build`. For zstd, await `loadSyncCodecs` first. */
+  /** The synchronous form of `build`. */
   buildSync(): Uint8Array {
     const compression = this.options.compression ?? 'none'
     if (compression === 'none') return this.finish(this.bytes, this.position)

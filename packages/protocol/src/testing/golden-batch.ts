@@ -46,10 +46,7 @@ const LIMIT_BYTES = 16 * 1024 * 1024
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-/**
- * Checks that a golden batch decodes to its expected records, and that those encode back to the batch. `loadSyncCodecs`
- * is not needed.
- */
+/** Checks that a golden batch decodes to its expected records, and that those encode back to the batch. */
 export async function checkGoldenBatch(line: GoldenBatchLine): Promise<GoldenResult> {
   const bytes = bytesOfHex(line.hex)
   let decoded = false

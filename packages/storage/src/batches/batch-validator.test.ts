@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { crc32 } from 'node:zlib'
 import { MemoryPool } from '@ottla/platform'
-import { hasCommonForm, loadSyncCodecs } from '@ottla/protocol/compression'
+import { hasCommonForm } from '@ottla/protocol/compression'
 import { BatchView, MessageSetBuilder, RecordBatchBuilder, writeInt32 } from '@ottla/protocol/record'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import type { LogConfig } from '../config.ts'
 import { joined, testBatch, testLogConfig, testTimestampMs } from '../testing/test-logs.ts'
 import { testMarker } from '../testing/transactions.ts'
@@ -15,8 +15,6 @@ import {
   type ValidationContext,
   validateRecords,
 } from './batch-validator.ts'
-
-beforeAll(loadSyncCodecs)
 
 const nowMs = testTimestampMs + 1_000
 

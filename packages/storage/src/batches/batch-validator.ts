@@ -77,7 +77,7 @@ export const threadedCodecs: Codecs = {
   convert: (messages, limitBytes) => convertToV2(messages, { limitBytes }),
 }
 
-/** Codecs that run on the calling thread. For zstd, call `loadSyncCodecs` from `@ottla/protocol/compression` first. */
+/** Codecs that run on the calling thread. */
 export const synchronousCodecs: Codecs = {
   decode: (batch, limitBytes, room, mode) => batch.decodedRecordsSync(limitBytes, room, mode),
   async *decodeParts(batch, limitBytes, mode) {

@@ -1,6 +1,5 @@
 import { MemoryPool } from '@ottla/platform'
 import { SeededRandom } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { BatchView, RecordBatchBuilder } from '@ottla/protocol/record'
 import { expect, test } from 'vitest'
 import type { LogConfig } from '../config.ts'
@@ -20,7 +19,6 @@ const topics: Partial<LogConfig>[] = [
 ]
 
 test('a precheck changes neither the verdict on a batch nor its stored bytes', { tags: 'slow' }, async () => {
-  await loadSyncCodecs()
   const random = new SeededRandom(1)
   const pick = <T>(items: readonly T[]) => items[random.integer(items.length)]!
   const pool = new MemoryPool(1_000_000)

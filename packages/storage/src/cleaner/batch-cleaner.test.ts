@@ -1,4 +1,3 @@
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import {
   BatchView,
   batches,
@@ -8,7 +7,7 @@ import {
   RecordBatchBuilder,
   type RecordBatchOptions,
 } from '@ottla/protocol/record'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import type { AbortedTransaction } from '../indexes/transaction-index.ts'
 import { linkedBatch } from '../testing/linked-batch.ts'
 import { BatchCleaner, type CleaningRules, indexKeys, isDamage } from './batch-cleaner.ts'
@@ -17,8 +16,6 @@ import { packLastRecords, UNKNOWN } from './last-records.ts'
 import { newOffsetMap, OffsetMap, TableMemory } from './offset-map.ts'
 import { OutputBytes } from './output-bytes.ts'
 import { TransactionWalk } from './transaction-walk.ts'
-
-beforeAll(loadSyncCodecs)
 
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()

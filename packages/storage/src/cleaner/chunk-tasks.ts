@@ -1,5 +1,4 @@
 import { defineTasks } from '@ottla/platform'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { BatchCursor, CorruptBatchError } from '@ottla/protocol/record'
 import { BatchCleaner, type CleaningRules, type CleaningStats, indexKeys } from './batch-cleaner.ts'
 import { type IndexEntries, type IndexProgress, noteBatches } from './index-entries.ts'
@@ -110,14 +109,12 @@ export function cleanChunk(input: CleanChunkInput): CleanChunkOutput {
 
 /** The compaction tasks, to be exported by the module that worker threads load. */
 export const compactionTasks = defineTasks({
-  'compaction-index-chunk': async (input, transfer) => {
-    await loadSyncCodecs()
+  'compaction-index-chunk': (input, transfer) => {
     const output = indexChunk(input)
     transfer(output.memory)
     return output
   },
-  'compaction-clean-chunk': async (input, transfer) => {
-    await loadSyncCodecs()
+  'compaction-clean-chunk': (input, transfer) => {
     const output = cleanChunk(input)
     transfer(output.memory, output.output)
     return output

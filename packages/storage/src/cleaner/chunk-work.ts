@@ -1,5 +1,4 @@
 import { type Clock, nextTurn, type Workers } from '@ottla/platform'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import {
   type CleanChunkInput,
   type CleanChunkOutput,
@@ -28,12 +27,10 @@ export function workInTurns(clock: Clock): ChunkWork {
   const turn = () => nextTurn(clock)
   return {
     index: async (input) => {
-      await loadSyncCodecs()
       await turn()
       return indexChunk(input)
     },
     clean: async (input) => {
-      await loadSyncCodecs()
       await turn()
       return cleanChunk(input)
     },

@@ -1,9 +1,9 @@
 import type { Clock, Platform } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
-import { type CompressionType, loadSyncCodecs } from '@ottla/protocol/compression'
+import type { CompressionType } from '@ottla/protocol/compression'
 import { BatchView, endTransactionBatch } from '@ottla/protocol/record'
 import fc from 'fast-check'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { Throttle } from '../concurrency/throttle.ts'
 import { lastRecordsOf, MemoryLog, markerOf, producersOf, recordsIn, tableOf } from '../testing/memory-log.ts'
 import { buildLog, type LogEvent } from '../testing/random-log.ts'
@@ -13,8 +13,6 @@ import { cleanLog, MapTooSmallError, type RoundOptions, SegmentTooLargeError } f
 import { SegmentsGoneError } from './cleanable-log.ts'
 import { cleanableRange } from './cleanable-range.ts'
 import { TableMemory } from './offset-map.ts'
-
-beforeAll(loadSyncCodecs)
 
 const startMs = Date.UTC(2026, 0, 1)
 

@@ -1,15 +1,12 @@
 import { DiskError, MetricRegistry } from '@ottla/platform'
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from '../cleaner-config.ts'
 import { readTextFile } from '../files/atomic-file.ts'
 import { MemoryLog, recordsIn } from '../testing/memory-log.ts'
 import { testBatch } from '../testing/test-logs.ts'
 import { CleanerCheckpoint } from './cleaner-checkpoint.ts'
 import { LogCleaner } from './log-cleaner.ts'
-
-beforeAll(loadSyncCodecs)
 
 const checkpointPath = '/logs/cleaner-offset-checkpoint'
 

@@ -1,6 +1,5 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
-import { beforeAll, expect, test } from 'vitest'
+import { expect, test } from 'vitest'
 import { DEFAULT_LOG_CLEANER_CONFIG, type LogCleanerConfig } from '../cleaner-config.ts'
 import { DEFAULT_STORAGE_CONFIG, type LogConfig } from '../config.ts'
 import { readTextFile } from '../files/atomic-file.ts'
@@ -9,8 +8,6 @@ import type { PartitionLog } from '../partition/partition-log.ts'
 import { recordsIn } from '../testing/memory-log.ts'
 import { fromClient, openTestManager, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
 import { compactionTasks } from './chunk-tasks.ts'
-
-beforeAll(loadSyncCodecs)
 
 const checkpointPath = '/logs/cleaner-offset-checkpoint'
 const compacted: LogConfig = { ...testLogConfig, isCompacted: true, segmentSizeBytes: 700 }

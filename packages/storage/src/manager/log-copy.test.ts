@@ -1,14 +1,11 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
-import { beforeAll, expect, test, vi } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { compactionTasks } from '../cleaner/chunk-tasks.ts'
 import { DEFAULT_LOG_CLEANER_CONFIG } from '../cleaner-config.ts'
 import { DEFAULT_STORAGE_CONFIG, type LogConfig, type StorageConfig } from '../config.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import { fromClient, openTestManager, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
 import type { LogManager } from './log-manager.ts'
-
-beforeAll(loadSyncCodecs)
 
 const config: LogConfig = { ...testLogConfig, segmentSizeBytes: 2000, flushMessages: 1 }
 const id = { topic: 't', topicId: testTopicId, partition: 0 }

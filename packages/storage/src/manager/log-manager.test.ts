@@ -1,9 +1,8 @@
 import fs from 'node:fs'
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { damageFile } from '@ottla/platform/testing'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { batches } from '@ottla/protocol/record'
-import { beforeAll, describe, expect, test } from 'vitest'
+import { describe, expect, test } from 'vitest'
 import { replaceFile } from '../files/atomic-file.ts'
 import { parseOffsetCheckpoint } from '../files/checkpoint.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
@@ -18,8 +17,6 @@ import {
 } from '../testing/test-logs.ts'
 import { appendMarker, readCommitted } from '../testing/transactions.ts'
 import type { LogManager, LogManagerOptions } from './log-manager.ts'
-
-beforeAll(loadSyncCodecs)
 
 const otherTopicId = '62CVufFbAod23_ZEY5Iqlg'
 

@@ -1,15 +1,12 @@
 // @module-tag slow
 import { DiskError } from '@ottla/platform'
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
-import { beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import type { LogConfig } from '../config.ts'
 import type { PartitionLog } from '../partition/partition-log.ts'
 import { fromClient, openTestManager, readAll, testBatch, testLogConfig, testTopicId } from '../testing/test-logs.ts'
 import { appendMarker } from '../testing/transactions.ts'
 import type { LogManager } from './log-manager.ts'
-
-beforeAll(loadSyncCodecs)
 
 const config: LogConfig = { ...testLogConfig, segmentSizeBytes: 2000, flushMessages: 1 }
 const OTHER_ID = '62CVufFbAod23_ZEY5Iqlg'

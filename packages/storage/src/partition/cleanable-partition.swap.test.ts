@@ -1,6 +1,5 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
-import { beforeAll, expect, it, vi } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { workInTurns } from '../cleaner/chunk-work.ts'
 import { cleanLog } from '../cleaner/clean-log.ts'
 import { cleanableRange } from '../cleaner/cleanable-range.ts'
@@ -17,7 +16,6 @@ const COMMITTED = ['-1/1', '-1/4', '-1/7']
 const pathOf = (kind: 'index' | 'txnindex') => `/logs/t-0/${segmentFileName(0, kind)}`
 
 // The simulated world cannot wait for a real import.
-beforeAll(() => loadSyncCodecs())
 
 async function open(node: SimulatedNode, options = {}): Promise<PartitionLog> {
   const log = await openTestLog(testEnvironment(node.platform, { recentBytesMax: 0 }), { ...options, config })

@@ -1,7 +1,6 @@
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { endTransactionBatch } from '@ottla/protocol/record'
-import { beforeAll, describe, expect, test, vi } from 'vitest'
+import { describe, expect, test, vi } from 'vitest'
 import { SegmentsGoneError } from '../cleaner/cleanable-log.ts'
 import { CleanerCheckpoint } from '../cleaner/cleaner-checkpoint.ts'
 import { UNKNOWN } from '../cleaner/last-records.ts'
@@ -21,8 +20,6 @@ import {
 import { appendMarker } from '../testing/transactions.ts'
 import type { CleanablePartition } from './cleanable-partition.ts'
 import type { PartitionLog } from './partition-log.ts'
-
-beforeAll(loadSyncCodecs)
 
 const config: Partial<LogConfig> = {
   isCompacted: true,

@@ -1,10 +1,9 @@
 import { int64 } from '@ottla/connect'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { MemoryObjectStore } from '@ottla/tiered-storage'
 import fc from 'fast-check'
 import { parquetReadObjects } from 'hyparquet'
 import { parquetWriteBuffer } from 'hyparquet-writer'
-import { beforeAll, expect, it } from 'vitest'
+import { expect, it } from 'vitest'
 import { type Cell, compareScalars, encodeBound, parsePrimitive, type Row, type Scalar } from '../format/cells.ts'
 import { childrenOf } from '../format/columns.ts'
 import type { IcebergType, StructType } from '../format/metadata.ts'
@@ -13,8 +12,6 @@ import { readParquet } from './file-reader.ts'
 import { FileWriter } from './file-writer.ts'
 import { createLayout } from './layout.ts'
 import { RowBuffer } from './row-buffer.ts'
-
-beforeAll(loadSyncCodecs)
 
 const digits = (count: bigint) => fc.bigInt(1n - 10n ** count, 10n ** count - 1n).map(int64)
 const bytes = (minLength: number, maxLength: number) =>

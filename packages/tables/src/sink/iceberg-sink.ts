@@ -48,11 +48,9 @@ export function defineIcebergSink(
 
 /** The sink that writes topics to Apache Iceberg tables, exactly once. */
 export const icebergSink: SinkPlugin = defineIcebergSink(async (config, context) => {
-  const [{ IcebergTask }, { openWarehouse }, { loadSyncCodecs }] = await Promise.all([
+  const [{ IcebergTask }, { openWarehouse }] = await Promise.all([
     import('./iceberg-task.ts'),
     import('../catalog/open-warehouse.ts'),
-    import('@ottla/protocol/compression'),
   ])
-  await loadSyncCodecs()
   return new IcebergTask(config, context, await openWarehouse(context.properties, context))
 })

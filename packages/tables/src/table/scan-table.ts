@@ -1,7 +1,6 @@
 /** Reads the current rows of a table, with values in forms that need no knowledge of Iceberg. */
 import type { Properties } from '@ottla/connect'
 import type { Platform } from '@ottla/platform'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import type { TableName } from '../catalog/catalog.ts'
 import { openWarehouse } from '../catalog/open-warehouse.ts'
 import { type Cell, parsePrimitive, type Row } from '../format/cells.ts'
@@ -26,7 +25,6 @@ export async function openTableScanner(
   settings: Properties,
   platform: Pick<Platform, 'clock' | 'disk' | 'random' | 'logger'>,
 ): Promise<TableScanner> {
-  await loadSyncCodecs()
   const { catalog, files, close } = await openWarehouse(settings, { platform })
   return {
     close,

@@ -1,4 +1,4 @@
-import { type CompressionType, loadSyncCodecs } from '@ottla/protocol/compression'
+import type { CompressionType } from '@ottla/protocol/compression'
 import { RecordBatchBuilder } from '@ottla/protocol/record'
 
 /** The load for one row of the results table. */
@@ -38,7 +38,6 @@ export interface BuiltBatch {
  */
 export async function buildBatches(workload: Workload, bytes: number, count: number): Promise<BuiltBatch[]> {
   const batchBytes = workload.batchBytes ?? bytes
-  await loadSyncCodecs()
   const random = randomOf(7)
   return Array.from({ length: count }, () => buildBatch(workload, batchBytes, random))
 }

@@ -1,4 +1,3 @@
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { apacheKafka, BrokerProcess, type BrokerTarget, externalBroker, ottla } from '@ottla/rig'
 import { compareCases } from './cases/index.ts'
 import { type CompareCase, Comparison, type StepReport } from './comparison.ts'
@@ -16,7 +15,6 @@ const PEER_VERSIONS = ['4.4.0', '3.9.1']
 
 /** Sends the same requests to Ottla and its peers, prints the differences, and returns the exit code. */
 export async function compareBrokers(options: CompareOptions): Promise<number> {
-  await loadSyncCodecs()
   const runName = `compare${Date.now().toString(36)}`
   const reports: StepReport[] = []
   for (const [settings, cases] of casesBySettings(options)) {

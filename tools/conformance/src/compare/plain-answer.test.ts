@@ -1,10 +1,7 @@
 // @module-tag conformance
-import { loadSyncCodecs } from '@ottla/protocol/compression'
-import { beforeAll, describe, expect, it } from 'vitest'
+import { describe, expect, it } from 'vitest'
 import { batchOf, messageSetOf } from './crafted-batch.ts'
 import { plainAnswer } from './plain-answer.ts'
-
-beforeAll(loadSyncCodecs)
 
 const ID = 'URuD4r8wRl-TgUkb-fVWnA'
 const own = {

@@ -1,5 +1,4 @@
 import { loadBalancer } from '@ottla/broker/testing'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { BalanceStory, drawBalancePlan } from './balance/balance-story.ts'
 import { drawModelPlan } from './balance/model-plan.ts'
@@ -29,7 +28,7 @@ export const balanceModelWorkload: Workload = {
 }
 
 async function runModel(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  await Promise.all([loadSyncCodecs(), loadBalancer()])
+  await loadBalancer()
   const world = createWorld(`balance-model ${seed}`, options.logLevel ?? 'warn')
   const plan = drawModelPlan(world.random.fork('plan'), seed % 1_000 === 999)
   options.onPlan?.(plan)

@@ -1,4 +1,3 @@
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { createWorld } from './create-world.ts'
 import { MetadataLives } from './metadata/metadata-lives.ts'
@@ -16,7 +15,6 @@ export const metadataWorkload: Workload = {
 }
 
 async function runMetadata(seed: number, options: RunOptions = {}): Promise<RunReport> {
-  await loadSyncCodecs()
   const world = createWorld(`metadata ${seed}`, options.logLevel ?? 'warn')
   const plan = drawMetadataPlan(world.random.fork('plan'))
   options.onPlan?.(plan)

@@ -1,5 +1,4 @@
 import type { SeededRandom } from '@ottla/platform/simulated'
-import { loadSyncCodecs } from '@ottla/protocol/compression'
 import { compactionTasks } from '@ottla/storage'
 import type { RunOptions, RunReport, Workload } from '../workload.ts'
 import { createWorld } from './create-world.ts'
@@ -40,7 +39,6 @@ async function runStorage(
   drawPlan: (random: SeededRandom) => StoragePlan,
   options: RunOptions = {},
 ): Promise<RunReport> {
-  await loadSyncCodecs()
   const world = createWorld(`${name} ${seed}`, options.logLevel ?? 'warn')
   const plan = drawPlan(world.random.fork('plan'))
   options.onPlan?.(plan)
