@@ -78,6 +78,7 @@ export async function bundleApp(folderUrl, bundles) {
   const outputs = new Map()
   const metafiles = []
   const buildBundle = async ({ format, entries, chunks = 'app', withConsolePage }) => {
+    // @boundaries-ignore Imported by relative path, because npm builds a git clone in which the workspace is not installed.
     const page = withConsolePage ? await (await import(PAGE_BUNDLER.href)).bundlePage() : undefined
     const { define, ...form } = formats[format]
     const { metafile, outputFiles } = await build({

@@ -1,3 +1,4 @@
+// @boundaries-ignore This names @types/node.
 /// <reference types="node" preserve="true" />
 import * as client from '@ottla/client/kafkajs'
 import Kafka from './traced/index.ts'

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { runSteps } from './assignment.ts'
 import { planNextMoves } from './next-moves.ts'
@@ -88,7 +88,7 @@ describe('a sequence of plans', () => {
     expect(Math.max(...settle(brokers, partitions)) / GB).toBeLessThanOrEqual(850)
   })
 
-  it('ends, and never overfills a disk, crowds a rack, or fills a cordoned broker', () => {
+  it('ends, and never overfills a disk, crowds a rack, or fills a cordoned broker', async () => {
     const broker = fc.record({
       rack: fc.constantFrom('a', 'b', 'c'),
       totalBytes: fc.constantFrom(300 * GB, 500 * GB, 1000 * GB),
@@ -108,6 +108,6 @@ describe('a sequence of plans', () => {
         partitions.map((one, partition) => ({ ...one, partition })),
       )
     })
-    fc.assert(property, { seed: 1, numRuns: 200 })
+    await fc.assert(property, { seed: 1, numRuns: 200 })
   })
 })

@@ -1,16 +1,16 @@
-import fc, { type Arbitrary } from 'fast-check'
+import * as fc from 'fast-check'
 import type { Primitive } from '../schema/notation.ts'
 import { uuidFromBytes } from '../src/uuid.ts'
 import { type FieldModel, isFlexible, type MessageModel, type StructModel } from './model.ts'
 import { covers } from './version-range.ts'
 
 /** Generates random messages that are valid for a version. Fields that the version lacks are omitted. */
-export function arbitraryMessage(message: MessageModel, version: number): Arbitrary<object> {
+export function arbitraryMessage(message: MessageModel, version: number): fc.Arbitrary<object> {
   return arbitraryStruct(message.structs.at(-1)!, version)
 }
 
-function arbitraryStruct(struct: StructModel, version: number): Arbitrary<object> {
-  const members: Record<string, Arbitrary<unknown>> = {}
+function arbitraryStruct(struct: StructModel, version: number): fc.Arbitrary<object> {
+  const members: Record<string, fc.Arbitrary<unknown>> = {}
   for (const field of struct.fields) {
     if (isIn(field.versions, version)) members[field.name] = arbitraryField(field, version)
   }
@@ -21,7 +21,7 @@ function arbitraryStruct(struct: StructModel, version: number): Arbitrary<object
     .map(([value, tags]) => (tags === undefined ? value : { ...value, unknownTags: tags }))
 }
 
-function arbitraryField(field: FieldModel, version: number): Arbitrary<unknown> {
+function arbitraryField(field: FieldModel, version: number): fc.Arbitrary<unknown> {
   const { element } = field
   const one = 'struct' in element ? arbitraryStruct(element.struct, version) : primitives[element.primitive]
   const value = field.isArray ? fc.array(one, { maxLength: 3 }) : one
@@ -34,7 +34,7 @@ function isIn(range: FieldModel['versions'], version: number): boolean {
 }
 
 /** Generates integers, favouring the boundaries of the range. */
-function integer(min: number, max: number): Arbitrary<number> {
+function integer(min: number, max: number): fc.Arbitrary<number> {
   return fc.oneof({ weight: 4, arbitrary: fc.integer({ min, max }) }, fc.constantFrom(min, max, 0))
 }
 
@@ -44,7 +44,7 @@ const bytes = fc.oneof(
   fc.integer({ min: 4000, max: 5000 }).map((size) => new Uint8Array(size).fill(size)),
 )
 
-const primitives: Record<Primitive, Arbitrary<unknown>> = {
+const primitives: Record<Primitive, fc.Arbitrary<unknown>> = {
   bool: fc.boolean(),
   int8: integer(-0x80, 0x7f),
   int16: integer(-0x8000, 0x7fff),
@@ -74,7 +74,7 @@ const unknownTags = fc
   .map((tags) => tags.sort((left, right) => left.tag - right.tag))
 
 /** Generates corruptions of a byte array: a flipped bit, changed bytes, a truncation, or random bytes. */
-export const damage: Arbitrary<(bytes: Uint8Array) => Uint8Array> = fc.oneof(
+export const damage: fc.Arbitrary<(bytes: Uint8Array) => Uint8Array> = fc.oneof(
   fc.tuple(fc.nat(), fc.nat(255)).map(
     ([at, value]) =>
       (source: Uint8Array) =>

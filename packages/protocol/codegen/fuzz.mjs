@@ -9,8 +9,8 @@ const startedAt = performance.now()
 for (let round = 0; round < Number(rounds); round++) {
   const options = { seed: Number(first) + round * 1000, runs: 20 }
   for (const target of targets) {
-    fuzzRoundTrip(target, options)
-    fuzzDamage(target, options)
+    await fuzzRoundTrip(target, options)
+    await fuzzDamage(target, options)
   }
   const seconds = Math.round((performance.now() - startedAt) / 1000)
   console.log(`round ${round + 1}, seed ${options.seed}: ${targets.length} messages are fine, ${seconds} s`)

@@ -11,11 +11,11 @@ describe('every message', () => {
     expect(targets.length).toBeGreaterThan(250)
   })
 
-  it('round-trips with any values', { tags: 'slow' }, () => {
-    for (const target of targets) fuzzRoundTrip(target, options)
+  it('round-trips with any values', { tags: 'slow' }, async () => {
+    for (const target of targets) await fuzzRoundTrip(target, options)
   })
 
-  it('decodes corrupt bytes to a value or throws a DecodeError', { tags: 'slow' }, () => {
-    for (const target of targets) fuzzDamage(target, options)
+  it('decodes corrupt bytes to a value or throws a DecodeError', { tags: 'slow' }, async () => {
+    for (const target of targets) await fuzzDamage(target, options)
   })
 })

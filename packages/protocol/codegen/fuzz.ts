@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { DecodeError } from '../src/decode-error.ts'
 import type { MessageCodec } from '../src/message.ts'
 import { Reader } from '../src/reader.ts'
@@ -25,7 +25,7 @@ export function fuzzTargets(schema: Schema): FuzzTarget[] {
 }
 
 /** Checks that random valid values round-trip, and throws if one does not. */
-export function fuzzRoundTrip({ message, codec }: FuzzTarget, { seed, runs }: FuzzOptions): void {
+export async function fuzzRoundTrip({ message, codec }: FuzzTarget, { seed, runs }: FuzzOptions): Promise<void> {
   for (let version = codec.lowestVersion; version <= codec.highestVersion; version++) {
     const property = fc.property(arbitraryMessage(message, version), (input) => {
       const wanted = codec.create(input)
@@ -33,7 +33,7 @@ export function fuzzRoundTrip({ message, codec }: FuzzTarget, { seed, runs }: Fu
       const difference = differenceOf(given, wanted, `${codec.name} version ${version}`)
       if (difference !== undefined) throw new Error(difference)
     })
-    fc.assert(property, { seed: seed + version, numRuns: runs })
+    await fc.assert(property, { seed: seed + version, numRuns: runs })
   }
 }
 
@@ -41,7 +41,7 @@ export function fuzzRoundTrip({ message, codec }: FuzzTarget, { seed, runs }: Fu
  * Checks that corrupt bytes either throw a `DecodeError` or decode to a value whose size is proportional to the input.
  * A decoded value must encode again, and that encoding must round-trip exactly.
  */
-export function fuzzDamage({ message, codec }: FuzzTarget, { seed, runs }: FuzzOptions): void {
+export async function fuzzDamage({ message, codec }: FuzzTarget, { seed, runs }: FuzzOptions): Promise<void> {
   for (let version = codec.lowestVersion; version <= codec.highestVersion; version++) {
     const damages = fc.array(damage, { minLength: 1, maxLength: 3 })
     const property = fc.property(arbitraryMessage(message, version), damages, (input, changes) => {
@@ -54,7 +54,7 @@ export function fuzzDamage({ message, codec }: FuzzTarget, { seed, runs }: FuzzO
       const twice = encode(codec, codec.read(new Reader(again), version) as object, version)
       if (Buffer.compare(again, twice) !== 0) throw new Error(`${codec.name} version ${version} does not settle`)
     })
-    fc.assert(property, { seed: seed + version, numRuns: runs })
+    await fc.assert(property, { seed: seed + version, numRuns: runs })
   }
 }
 

@@ -35,10 +35,9 @@ it('escapes whatever any command writes to a terminal', async () => {
   const commands = leavesOf(program())
   expect(commands.length).toBeGreaterThan(100)
   for (const command of commands) {
-    // The help stands in for the output, because many commands would start servers.
-    command.description(HOSTILE)
+    // A write stands in for the action, because many commands would start servers.
     const args = pathOf(command)
-    const shown = await onTerminal(() => runProgram(args, async () => command.outputHelp()))
+    const shown = await onTerminal(() => runProgram(args, async () => void process.stdout.write(HOSTILE)))
     expect(shown, args.join(' ')).toContain('title')
     expect(shown, args.join(' ')).not.toMatch(CONTROL)
   }

@@ -13,7 +13,7 @@ it('leaves a group to an intact replica instead of loading a damaged offset', { 
     await cluster.stop([1])
     const { disk } = cluster.node(1).node
     const path = '/data/__consumer_offsets-0/00000000000000000000.log'
-    disk.rot(path, { position: Buffer.from(disk.volume.content(path)).lastIndexOf('123456', undefined, 'hex'), bit: 6 })
+    disk.rot(path, { position: Buffer.from(disk.volume.content(path)).lastIndexOf('123456', 'hex'), bit: 6 })
     await cluster.start([1])
     await stage.until('2: 1,2')
     const connections = [await cluster.connect(1), await cluster.connect(2)]

@@ -75,7 +75,7 @@ async function readToEnd(socket: Socket): Promise<{ frames: Buffer[]; restBytes:
   socket.on('error', () => {})
   await new Promise((resolve) =>
     socket
-      .on('data', (chunk) => chunks.push(chunk))
+      .on('data', (chunk: Buffer) => chunks.push(chunk))
       .on('close', resolve)
       .resume(),
   )

@@ -2,7 +2,7 @@ import { createLogger } from '@ottla/platform/node'
 import { World } from '@ottla/platform/simulated'
 import { apisByKey, encodeRequest, errorCodes, KafkaError } from '@ottla/protocol'
 import { apiVersionsApi, describeQuorumApi, fetchApi, metadataApi, voteApi } from '@ottla/protocol/messages'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { BrokerServices } from '../access/broker-services.ts'
 import { handlers, nodeHandlers } from '../handlers/index.ts'
@@ -151,7 +151,7 @@ describe('Router', () => {
         .map(([key, version, rest]) => Buffer.concat([headerOf(key, version), rest])),
     )
     await fc.assert(
-      fc.asyncProperty(bytes, async (frame) => {
+      fc.property(bytes, async (frame) => {
         expect(['response', 'close', 'silence']).toContain((await outcomeOf(frame)).kind)
       }),
       { numRuns: 300 },

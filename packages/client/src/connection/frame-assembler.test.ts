@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { FrameAssembler, FrameLengthError } from './frame-assembler.ts'
 
@@ -15,8 +15,8 @@ function stream(frames: readonly Uint8Array[]): Uint8Array {
 }
 
 describe('FrameAssembler', () => {
-  it('returns the same frames however the stream is split', () => {
-    fc.assert(
+  it('returns the same frames however the stream is split', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ maxLength: 40 }), { maxLength: 12 }),
         fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1, maxLength: 40 }),

@@ -1,5 +1,5 @@
 import { MemoryPool } from '@ottla/platform'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { FrameLengthError } from './frame-assembler.ts'
 import { FrameReceiver } from './frame-receiver.ts'
@@ -65,14 +65,14 @@ describe('FrameReceiver', () => {
     expect(pool.freeBytes).toBe(0)
   })
 
-  it('reassembles frames however the chunks are split', () => {
+  it('reassembles frames however the chunks are split', async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 60_000 }), { minLength: 1, maxLength: 5 })
     const cuts = fc.array(fc.oneof(fc.integer({ min: 1, max: 8 }), fc.integer({ min: 1, max: 70_000 })), {
       minLength: 1,
       maxLength: 40,
     })
     const scratchBytes = fc.constantFrom(1, 3, 100, 5_000, 64 * 1024)
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, cuts, scratchBytes, (frameSizes, cutSizes, scratchSize) => {
         const frames = frameSizes.map((size, index) => Buffer.alloc(size, index + 1))
         const bytes = framed(...frames)

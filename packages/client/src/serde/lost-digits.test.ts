@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it, vi } from 'vitest'
 import { hasRoundedInteger } from './lost-digits.ts'
 import { json } from './text.ts'
@@ -14,7 +14,7 @@ it('warns once when json() without a schema rounds an integer, and names the top
   expect(warn.mock.calls).toEqual([[expect.stringContaining('posts'), { code: 'OTTLA_DIGITS_LOST' }]])
 })
 
-it('finds exactly the integers that a number changes, at any position', () => {
+it('finds exactly the integers that a number changes, at any position', async () => {
   const near = fc.bigInt(-5n, 5n).map((offset) => 2n ** 53n + offset)
   const digits = fc.oneof(near, fc.bigInt(0n, 10n ** 20n)).map(String)
   const forms = ['#', '-#', '#.5', '0.#', '#e1', '#E-9', '"#"', '"é: #"', '"\\" #"', '"# \\\\"', '{"#":1}']
@@ -27,5 +27,5 @@ it('finds exactly the integers that a number changes, at any position', () => {
     JSON.parse(text)
     expect(hasRoundedInteger(Buffer.from(prefix + text), prefix.length)).toBe(items.some(isRounded))
   })
-  fc.assert(property, { seed: 53, numRuns: 2000 })
+  await fc.assert(property, { seed: 53, numRuns: 2000 })
 })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { JsonParser } from './json-parser.ts'
 import { jsonText, parsePlain, parseWholeJson } from './json-reader.ts'
@@ -27,10 +27,10 @@ const { json } = fc.letrec<{ json: string }>((tie) => ({
   ),
 }))
 
-it('uses the fast path only when JSON.parse loses no information', () => {
+it('uses the fast path only when JSON.parse loses no information', async () => {
   const readExactly = new JsonValueReader({ replacesNull: true }).readerOf(null)
   let shortCount = 0
-  fc.assert(
+  await fc.assert(
     fc.property(json, (one) => {
       const exact = readExactly(new JsonParser(one).parse())
       const plain = parsePlain(one, 'type')

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { encodeOffsetSync, type OffsetSync } from '../records.ts'
 import { OffsetTranslator } from './offset-translator.ts'
@@ -12,8 +12,8 @@ function translate(log: Iterable<OffsetSync>, partition: OffsetSync, offset: num
   return translator.translate(partition, offset)
 }
 
-test('translates the same after compaction, or not at all for a group behind the remaining syncs', () => {
-  fc.assert(
+test('translates the same after compaction, or not at all for a group behind the remaining syncs', async () => {
+  await fc.assert(
     fc.property(syncs, syncs, fc.nat(25), (old, later, offset) => {
       const compacted = [...new Map(old.map((sync) => [encodeOffsetSync(sync).key!.join(), sync])).values(), ...later]
       for (const sync of old) {

@@ -1,12 +1,12 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { OffsetTranslator } from './offset-translator.ts'
 
 const partition = { topic: 't', partition: 0 }
 
-test('a group skips no record, regardless of gaps and duplicates in the two logs', () => {
+test('a group skips no record, regardless of gaps and duplicates in the two logs', async () => {
   const step = fc.record({ upstream: fc.integer({ min: -20, max: 30 }), gap: fc.nat(2), isSynced: fc.boolean() })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 600, size: 'max' }), (steps) => {
       const translator = new OffsetTranslator()
       const source: number[] = []

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { isTask, type Job, jobOf } from '../storage/job.ts'
 import { CooperativeAssignor, type Member } from './assignor.ts'
@@ -14,7 +14,7 @@ function round(assignor: CooperativeAssignor, members: readonly Member[], jobs: 
   })
 }
 
-test('from any starting state, two rounds assign each job to one member, evenly, and never a job that is still running', () => {
+test('from any starting state, two rounds assign each job to one member, evenly, and never a job that is still running', async () => {
   const property = fc.property(fc.array(someJobs, { minLength: 1, maxLength: 5 }), someJobs, (reports, jobs) => {
     const assignor = new CooperativeAssignor(300_000)
     const first = reports.map((reported, index) => ({ memberId: `m${index}`, url: `u${index}`, jobs: reported }))
@@ -26,7 +26,7 @@ test('from any starting state, two rounds assign each job to one member, evenly,
     }
     expect(round(assignor, settled, jobs)).toEqual(settled)
   })
-  fc.assert(property, { seed: 415, numRuns: 300 })
+  await fc.assert(property, { seed: 415, numRuns: 300 })
 })
 
 test('assigns a new connector without waiting for a lost worker', () => {

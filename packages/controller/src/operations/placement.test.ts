@@ -1,6 +1,6 @@
 import type { MetadataImage } from '@ottla/metadata'
 import { SeededRandom } from '@ottla/platform/simulated'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type PlaceableBroker, placeableBrokers, placeReplicas } from './placement.ts'
 
@@ -26,8 +26,8 @@ describe('placeReplicas', () => {
     expect(place(brokers(1), 3, 1)).toEqual([[1], [1], [1]])
   })
 
-  it('never puts two replicas of a partition on one broker, and spreads leaders evenly', () => {
-    fc.assert(
+  it('never puts two replicas of a partition on one broker, and spreads leaders evenly', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 9 }),
         fc.integer({ min: 1, max: 40 }),

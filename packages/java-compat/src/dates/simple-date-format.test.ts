@@ -1,14 +1,14 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { JavaFormatError } from '../format-error.ts'
 import { recorded } from '../testing/java-recording.ts'
 import { TimeZone } from '../time-zone.ts'
 import { SimpleDateFormat } from './simple-date-format.ts'
 
-it('reads what it has written, before and after the calendar changed', () => {
+it('reads what it has written, before and after the calendar changed', async () => {
   const format = new SimpleDateFormat("G yyyy-MM-dd'T'HH:mm:ss.SSSZ")
   const yearMs = 366 * 86_400_000
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer({ min: -4000 * yearMs, max: 8000 * yearMs }), (milliseconds) => {
       expect(format.parse(format.format(milliseconds))).toBe(milliseconds)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { recorded } from '../testing/java-recording.ts'
 import {
@@ -20,8 +20,8 @@ it.each(recorded<[string, [string, string] | null]>('json'))('reads and writes %
   expect(typeof value === 'string' ? quoteJsonUtf8(value) : stringifyJson(value)).toBe(expected[1])
 })
 
-it('reads plain values like JSON.parse', () => {
-  fc.assert(
+it('reads plain values like JSON.parse', async () => {
+  await fc.assert(
     fc.property(fc.json({ stringUnit: 'binary' }), (text) => {
       expect(new JsonReader(text).readPlain(Number)).toEqual(JSON.parse(text))
     }),

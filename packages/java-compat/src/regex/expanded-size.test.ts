@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { RE2JS } from 're2js'
 import { describe, expect, it } from 'vitest'
 import { expandedSize } from './expanded-size.ts'
@@ -32,8 +32,8 @@ const expression = fc.letrec<{ whole: string; part: string }>((tie) => ({
 })).whole
 
 describe('expandedSize', () => {
-  it('is near the size of the program, for whatever RE2 compiles', { tags: 'slow' }, () => {
-    fc.assert(
+  it('is near the size of the program, for whatever RE2 compiles', { tags: 'slow' }, async () => {
+    await fc.assert(
       fc.property(expression, (pattern) => {
         const size = programSize(pattern)
         if (size === undefined) return
@@ -57,8 +57,8 @@ describe('expandedSize', () => {
     expect(expandedSize(pattern)).toBe(size)
   })
 
-  it('gives a number for what cannot be read', () => {
-    fc.assert(
+  it('gives a number for what cannot be read', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...'ab\\[](){}|*+?:^$pQEx{<>P19,'), maxLength: 40 }), (pattern) => {
         expect(expandedSize(pattern)).toBeGreaterThanOrEqual(0)
       }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { decodeSnapshot, snapshotBatches } from '../log/snapshot.ts'
 import { ControlType } from '../records/control-type.ts'
@@ -177,8 +177,8 @@ const throughSnapshot = (before: MetadataImage): MetadataImage =>
     epoch: before.epoch,
   })
 
-it('any image survives a round trip through a snapshot', { tags: 'slow' }, () => {
-  fc.assert(
+it('any image survives a round trip through a snapshot', { tags: 'slow' }, async () => {
+  await fc.assert(
     fc.property(image, (before) => {
       expect(throughSnapshot(before)).toEqual(before)
     }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { LayeredMap } from './layered-map.ts'
 
@@ -9,8 +9,8 @@ const change = fc.oneof(
   fc.record({ kind: fc.constant('copy' as const) }),
 )
 
-it('behaves like a Map, including key order, and a copy does not affect its source', () => {
-  fc.assert(
+it('behaves like a Map, including key order, and a copy does not affect its source', async () => {
+  await fc.assert(
     fc.property(fc.uniqueArray(key), fc.array(change, { maxLength: 60 }), (keys, changes) => {
       const expected = new Map(keys.map((each) => [each, each]))
       let map = LayeredMap.copyOf(new Map(expected))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { SeededRandom } from './random.ts'
 import { StoredFile } from './stored-file.ts'
@@ -96,12 +96,12 @@ describe('a stored file after a crash', () => {
     expect(contentOf(file)[50]).toBe(8)
   })
 
-  it('behaves like a byte array without a crash', () => {
+  it('behaves like a byte array without a crash', async () => {
     const change = fc.oneof(
       fc.record({ position: fc.nat(20_000), length: fc.nat(9_000), value: fc.integer({ min: 1, max: 255 }) }),
       fc.record({ sizeBytes: fc.nat(20_000) }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 30 }), (changes) => {
         const file = new StoredFile(0)
         let model: number[] = []

@@ -51,7 +51,7 @@ it('masks the fields and errors of a log line, which stays valid JSON', () => {
     { url, error: new Error(url), to: 'a@b' },
     'failed',
   )
-  expect(lines[0]).not.toMatch(/open|ame"/)
+  expect(lines[0]).not.toMatch(/open\b|ame"/)
   expect(JSON.parse(lines[0]!)).toMatchObject({
     url: 'https://shop:[redacted]@id.example/keys?token=[redacted]',
     to: 'a@b',

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { blockDecoders } from './block-decoders.ts'
 import * as codecs from './codecs.ts'
@@ -36,9 +36,9 @@ const content = fc
   .map((runs) => Buffer.concat(runs.map(([pattern, extra]) => Buffer.alloc(pattern.length + extra, pattern))))
 const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 2 })
 
-test('accepts and rejects the same lz4 blocks as the TypeScript decoder, for all short pattern lengths', () => {
+test('accepts and rejects the same lz4 blocks as the TypeScript decoder, for all short pattern lengths', async () => {
   const counts = { taken: 0, rejected: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(content, damage, fc.nat(9), fc.nat(9), (bytes, changes, cut, shortage) => {
       const whole = new Uint8Array(compressSync(bytes).subarray(4))
       const block = whole.subarray(0, whole.length - Math.max(0, cut - 7))
@@ -60,11 +60,11 @@ test('reads the largest block that a frame can have', () => {
   expect(readInWasm('lz4', Buffer.alloc(bytes.length, 0xff), bytes.length)).toBeUndefined()
 })
 
-test('accepts and rejects the same snappy blocks as the native library', () => {
+test('accepts and rejects the same snappy blocks as the native library', async () => {
   // Compressors rarely write these: copies with an offset of four bytes, and literals with a count of two to four bytes.
   const rare = fc.constantFrom('', '0f01000000', 'ff11000000', 'f4000041', 'f800000041', 'fc0000000041', 'fcffffffff')
   const counts = { taken: 0, rejected: 0 }
-  fc.assert(
+  await fc.assert(
     fc.property(content, damage, fc.nat(9), rare, (bytes, changes, cut, element) => {
       const whole: Buffer = snappyLibrary.compressSync(bytes)
       const elements = Buffer.concat([
@@ -103,7 +103,7 @@ test.each(['lz4', 'gzip'] as const)(
     const outcomeOf = (work: () => Promise<Uint8Array>) => work().then(hexOf, (error: DecompressionError) => error.kind)
     const outcomes: unknown[] = []
     await fc.assert(
-      fc.asyncProperty(content, damage, fc.integer({ min: -3, max: 9 }), async (bytes, changes, extra) => {
+      fc.property(content, damage, fc.integer({ min: -3, max: 9 }), async (bytes, changes, extra) => {
         const whole = codecs.compressSync(type, bytes)
         const input = Buffer.concat([whole], whole.length + (extra > 3 ? 0 : extra))
         for (const [at, value] of changes) input[at % input.length] = value

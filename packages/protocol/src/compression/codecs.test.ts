@@ -1,5 +1,5 @@
 import { runInNewContext } from 'node:vm'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test, vi } from 'vitest'
 import type { MaybePromise } from './codec.ts'
 import { compress, compressSync, decompress, decompressParts, decompressSync } from './codecs.ts'
@@ -69,20 +69,15 @@ describe.each(compressionById)('%s', (type) => {
 
   test('round-trips any bytes, and rejects any limit below their length', async () => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.uint8Array({ maxLength: 300 }),
-        fc.nat(400),
-        fc.nat(299),
-        async (piece, repetitions, missing) => {
-          const bytes = new Uint8Array(Buffer.concat(Array.from({ length: repetitions + 1 }, () => piece)))
-          const compressed = compressSync(type, bytes)
-          expect(Buffer.compare(await decompress(type, compressed, { limitBytes: bytes.length }), bytes)).toBe(0)
-          const limitBytes = Math.max(0, bytes.length - 1 - missing)
-          if (limitBytes < 1 || limitBytes >= bytes.length) return
-          expect(await outcomeOf(() => decompress(type, compressed, { limitBytes }))).toBe('too-large')
-          expect(await outcomeOf(() => decompressSync(type, compressed, { limitBytes }))).toBe('too-large')
-        },
-      ),
+      fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(400), fc.nat(299), async (piece, repetitions, missing) => {
+        const bytes = new Uint8Array(Buffer.concat(Array.from({ length: repetitions + 1 }, () => piece)))
+        const compressed = compressSync(type, bytes)
+        expect(Buffer.compare(await decompress(type, compressed, { limitBytes: bytes.length }), bytes)).toBe(0)
+        const limitBytes = Math.max(0, bytes.length - 1 - missing)
+        if (limitBytes < 1 || limitBytes >= bytes.length) return
+        expect(await outcomeOf(() => decompress(type, compressed, { limitBytes }))).toBe('too-large')
+        expect(await outcomeOf(() => decompressSync(type, compressed, { limitBytes }))).toBe('too-large')
+      }),
       { seed: 2, numRuns: 60 },
     )
   })
@@ -184,7 +179,7 @@ describe.each(packing)('%s against hostile bytes', (type) => {
     async (sizeBytes, numRuns) => {
       const compressed = compressSync(type, wordy(sizeBytes))
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           fc.array(fc.tuple(fc.nat(compressed.length - 1), fc.nat(255)), { minLength: 1, maxLength: 4 }),
           async (damage) => {
             const damaged = Uint8Array.from(compressed)
@@ -203,7 +198,7 @@ describe.each(packing)('%s against hostile bytes', (type) => {
   test('returns bounded output or a DecompressionError for random input, with and without a valid header', async () => {
     const beginning = compressSync(type, new Uint8Array(0))
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), fc.nat(beginning.length), async (noise, kept) => {
+      fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(beginning.length), async (noise, kept) => {
         const bytes = new Uint8Array([...beginning.subarray(0, kept), ...noise])
         for (const work of [decompress, decompressSync]) {
           const outcome = await outcomeOf(() => work(type, bytes, { limitBytes }))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { requireLibrary } from '../native-library.ts'
 import { compressLz4Block } from './lz4-compressor.ts'
@@ -15,8 +15,8 @@ const contents = fc
   .array(fc.tuple(fc.uint8Array({ maxLength: 400, size: 'max' }), fc.integer({ min: 1, max: 40 })), { maxLength: 12 })
   .map((pieces) => Buffer.concat(pieces.flatMap(([piece, count]) => Array<Uint8Array>(count).fill(piece))))
 
-it('writes snappy that the library reads, and reads what the library writes', () => {
-  fc.assert(
+it('writes snappy that the library reads, and reads what the library writes', async () => {
+  await fc.assert(
     fc.property(contents, (content) => {
       expect(content.equals(snappy.uncompressSync(compressSnappyBlock(content), flags))).toBe(true)
       expect(content.equals(decompressSnappyBlock(snappy.compressSync(content, flags)))).toBe(true)
@@ -25,8 +25,8 @@ it('writes snappy that the library reads, and reads what the library writes', ()
   )
 })
 
-it('writes lz4 that the library reads', () => {
-  fc.assert(
+it('writes lz4 that the library reads', async () => {
+  await fc.assert(
     fc.property(contents, (content) => content.equals(lz4.decompress(compressLz4Block(content)))),
     runs,
   )

@@ -1,5 +1,5 @@
 import { createRequire } from 'node:module'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { requireLibrary } from '../native-library.ts'
 import { DecompressionError } from './decompression-error.ts'
@@ -82,9 +82,9 @@ describe('frame contents', () => {
     }
   })
 
-  test("reads the native library's frames, with all checksums", () => {
+  test("reads the native library's frames, with all checksums", async () => {
     const { compressFrameSync } = createRequire(import.meta.url)('lz4-napi')
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 64 }), fc.nat(8_000), fc.boolean(), (piece, repetitions, checked) => {
         const bytes = Buffer.concat(Array.from({ length: repetitions + 1 }, () => piece))
         const frame = compressFrameSync(bytes, { contentChecksum: checked, blockChecksums: checked })
@@ -95,9 +95,9 @@ describe('frame contents', () => {
   })
 })
 
-test('writes frames that the native library reads', () => {
+test('writes frames that the native library reads', async () => {
   const { decompressFrameSync } = createRequire(import.meta.url)('lz4-napi')
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), fc.nat(4_000), (piece, repetitions) => {
       const bytes = Buffer.concat(Array.from({ length: repetitions + 1 }, () => piece))
       expect(Buffer.compare(decompressFrameSync(Buffer.from(lz4.compressSync(bytes, {}))), bytes)).toBe(0)
@@ -155,7 +155,7 @@ describe('large blocks', () => {
     }
   }
 
-  test('are read like small ones, damaged or not', () => {
+  test('are read like small ones, damaged or not', async () => {
     const { compressSync } = createRequire(import.meta.url)('lz4-napi')
     const content = fc.tuple(fc.uint8Array({ minLength: 2_500, maxLength: 6_000 }), fc.nat(8)).map(([piece, times]) => {
       const noise = Buffer.from(piece)
@@ -163,7 +163,7 @@ describe('large blocks', () => {
     })
     const damage = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 3 })
     let damagedCount = 0
-    fc.assert(
+    await fc.assert(
       fc.property(content, damage, fc.boolean(), (bytes, changes, isCut) => {
         const whole = new Uint8Array(compressSync(bytes).subarray(4))
         const block = isCut ? whole.slice(0, Math.max(2_048, whole.length - 40)) : whole

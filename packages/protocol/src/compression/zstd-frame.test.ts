@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { compressSync } from './codecs.ts'
 import { DecompressionError } from './decompression-error.ts'
@@ -62,8 +62,8 @@ test.each([
   expect(() => boundZstd(bytes)).toThrow(DecompressionError)
 })
 
-test("contain the real size of the library's output", () => {
-  fc.assert(
+test("contain the real size of the library's output", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(5_000), fc.integer({ min: 1, max: 9 }), (piece, n, level) => {
       const bytes = Buffer.concat(Array.from({ length: n + 1 }, () => piece))
       const { least, most } = boundZstd(compressSync('zstd', bytes, { level }))

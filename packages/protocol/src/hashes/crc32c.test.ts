@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { crc32c, crc32cPortable } from './crc32c.ts'
 import { FOLDED_BYTES_MIN, loadFoldingCrc } from './crc32c-fold.ts'
@@ -15,8 +15,8 @@ test.each([
   expect(crc32cPortable(bytes)).toBe(expected)
 })
 
-test('the portable form agrees with the native one, in one piece and in two', () => {
-  fc.assert(
+test('the portable form agrees with the native one, in one piece and in two', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 500 }), fc.nat(500), (bytes, cut) => {
       const whole = crc32c(bytes)
       expect(crc32cPortable(bytes)).toBe(whole)
@@ -27,13 +27,13 @@ test('the portable form agrees with the native one, in one piece and in two', ()
   )
 })
 
-test('folds long input to the checksum that short pieces give, for any length, alignment and initial value', () => {
+test('folds long input to the checksum that short pieces give, for any length, alignment and initial value', async () => {
   const source = Uint8Array.from({ length: 120_000 }, (_, index) => Math.imul(index ^ (index << 7), 0x9e3779b1) >>> 13)
   // Folding keeps 3,344 bytes and works in chunks of 16 KiB, so these lengths are around the end of a chunk.
   const nearChunkEnd = fc.integer({ min: -70, max: 70 }).map((extra) => 3_344 + 2 * 16_384 + extra)
   const length = fc.oneof(fc.integer({ min: FOLDED_BYTES_MIN, max: 100_000 }), nearChunkEnd)
   const folding = loadFoldingCrc(crc32c)!
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(100), length, fc.nat(0xffffffff), (start, size, initial) => {
       const bytes = source.subarray(start, start + size)
       let expected = initial

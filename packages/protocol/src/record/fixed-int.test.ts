@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   highOf,
@@ -13,10 +13,10 @@ import {
   writeInt64,
 } from './fixed-int.ts'
 
-test('integers are read and written as a DataView does, at any position', () => {
+test('integers are read and written as a DataView does, at any position', async () => {
   const bytes = new Uint8Array(24)
   const view = new DataView(bytes.buffer)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(15), fc.integer(), fc.maxSafeInteger(), (position, int32, safe) => {
       writeInt16(bytes, position, int32)
       expect(view.getInt16(position)).toBe((int32 << 16) >> 16)
@@ -33,10 +33,10 @@ test('integers are read and written as a DataView does, at any position', () => 
   )
 })
 
-test('any int64 is read as the nearest number', () => {
+test('any int64 is read as the nearest number', async () => {
   const bytes = new Uint8Array(8)
   const view = new DataView(bytes.buffer)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
       view.setBigInt64(0, value)
       expect(readInt64(bytes, 0)).toBe(Number(value))

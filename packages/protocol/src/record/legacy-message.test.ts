@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { compressSync } from '../compression/codecs.ts'
 import { DecompressionError } from '../compression/index.ts'
@@ -129,9 +129,9 @@ describe('hostile bytes', () => {
     expect(kindOf(() => offsetsIn(bytes))).toBe(kind)
   })
 
-  test('any corruption yields in-bounds records or a typed error', () => {
+  test('any corruption yields in-bounds records or a typed error', async () => {
     for (const intact of [messagesOf(0, [1, 2, 3]), messagesOf(1, [1, 2, 3]), messagesOf(1, [1, 2, 3], 'gzip')]) {
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.array(fc.tuple(fc.nat(intact.length - 1), fc.nat(255)), { minLength: 1, maxLength: 4 }),
           (damage) => {

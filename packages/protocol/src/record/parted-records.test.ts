@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { BatchView } from './batch.ts'
 import { writeInt32 } from './fixed-int.ts'
@@ -52,8 +52,8 @@ const record = fc.record({
   ),
 })
 
-test('yields every record wherever the parts are split', () => {
-  fc.assert(
+test('yields every record wherever the parts are split', async () => {
+  await fc.assert(
     fc.property(fc.array(record, { minLength: 1, maxLength: 12 }), fc.array(fc.nat()), (records, cuts) => {
       const builder = new RecordBatchBuilder({ baseOffset: 7 })
       for (const { timestamp, key, value, headers } of records) builder.append(timestamp, key, value, headers)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { compressionById } from '../compression/index.ts'
 import { batches } from './batch.ts'
@@ -24,32 +24,28 @@ const record = fc.record({
 describe('appended records', () => {
   test.each(compressionById)('round-trip through %s', async (compression) => {
     await fc.assert(
-      fc.asyncProperty(
-        fc.array(record, { minLength: 1, maxLength: 12 }),
-        fc.nat(1_000_000),
-        async (records, baseOffset) => {
-          const builders = [0, 1].map(() => new RecordBatchBuilder({ compression, baseOffset, initialBytes: 64 }))
-          let delta = -1
-          const expected = records.map(({ timestamp, key, value, headers, skipped }) => {
-            delta += 1 + skipped
-            for (const builder of builders) {
-              expect(builder.append(timestamp, key, value, headers, delta)).toBe(delta)
-            }
-            return { offset: baseOffset + delta, timestamp, key, value, headers }
-          })
-          for (const built of [await builders[0]!.build(), builders[1]!.buildSync()]) {
-            const [batch] = batches(built)
-            expect(batch!.isCrcValid()).toBe(true)
-            expect(batch!).toMatchObject({
-              sizeBytes: built.length,
-              recordCount: records.length,
-              lastOffsetDelta: delta,
-            })
-            expect(batch!.maxTimestamp).toBe(Math.max(...records.map(({ timestamp }) => timestamp)))
-            expect([...(await batch!.decodedRecords(1_000_000))]).toEqual(expected)
+      fc.property(fc.array(record, { minLength: 1, maxLength: 12 }), fc.nat(1_000_000), async (records, baseOffset) => {
+        const builders = [0, 1].map(() => new RecordBatchBuilder({ compression, baseOffset, initialBytes: 64 }))
+        let delta = -1
+        const expected = records.map(({ timestamp, key, value, headers, skipped }) => {
+          delta += 1 + skipped
+          for (const builder of builders) {
+            expect(builder.append(timestamp, key, value, headers, delta)).toBe(delta)
           }
-        },
-      ),
+          return { offset: baseOffset + delta, timestamp, key, value, headers }
+        })
+        for (const built of [await builders[0]!.build(), builders[1]!.buildSync()]) {
+          const [batch] = batches(built)
+          expect(batch!.isCrcValid()).toBe(true)
+          expect(batch!).toMatchObject({
+            sizeBytes: built.length,
+            recordCount: records.length,
+            lastOffsetDelta: delta,
+          })
+          expect(batch!.maxTimestamp).toBe(Math.max(...records.map(({ timestamp }) => timestamp)))
+          expect([...(await batch!.decodedRecords(1_000_000))]).toEqual(expected)
+        }
+      }),
       { seed: 1, numRuns: 40 },
     )
   })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { batches } from './batch.ts'
 import { BATCH_HEADER_BYTES, LENGTH_AT, RECORD_COUNT_AT } from './batch-header.ts'
@@ -92,8 +92,8 @@ describe('timestamps', () => {
   )
   const halves = (value: bigint) => [Number(BigInt.asIntN(32, value >> 32n)), Number(BigInt.asIntN(32, value))] as const
 
-  test('keep all 64 bits, and are rounded only once when read as numbers', () => {
-    fc.assert(
+  test('keep all 64 bits, and are rounded only once when read as numbers', async () => {
+    await fc.assert(
       fc.property(fc.array(int64, { minLength: 1, maxLength: 6 }), (timestamps) => {
         const builder = new RecordBatchBuilder()
         for (const timestamp of timestamps) builder.appendExact(...halves(timestamp), null, null)
@@ -169,7 +169,7 @@ describe('hostile bytes', () => {
     expect(kindOf(() => batch!.recordCursor())).toBe('truncated')
   })
 
-  test('any corruption yields in-bounds records or a CorruptBatchError', { tags: 'slow' }, () => {
+  test('any corruption yields in-bounds records or a CorruptBatchError', { tags: 'slow' }, async () => {
     const builder = new RecordBatchBuilder()
     for (let index = 0; index < 20; index += 1) {
       builder.append(1_700_000_000_000 + index * 1_000, bytesOf(`key-${index}`), bytesOf('v'.repeat(index * 7)), [
@@ -177,7 +177,7 @@ describe('hostile bytes', () => {
       ])
     }
     const intact = builder.buildSync()
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(fc.tuple(fc.nat(intact.length - 1), fc.nat(255)), { minLength: 1, maxLength: 5 }),
         fc.nat(30),
@@ -289,8 +289,8 @@ describe('ordinary records', () => {
     return builder.buildSync()
   }
 
-  test('are skipped with the same result as reading them one by one', () => {
-    fc.assert(
+  test('are skipped with the same result as reading them one by one', async () => {
+    await fc.assert(
       fc.property(fc.array(someRecord, { maxLength: 40 }), (records) => {
         const bytes = built(records)
         const { deltas: _, ...expected } = walked(bytes)
@@ -299,9 +299,9 @@ describe('ordinary records', () => {
     )
   })
 
-  test('end at corrupt bytes, which moveNext then reports', () => {
+  test('end at corrupt bytes, which moveNext then reports', async () => {
     const change = fc.record({ at: fc.nat(), byte: fc.integer({ min: 0, max: 255 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(someRecord, { maxLength: 10 }),
         fc.array(change, { minLength: 1, maxLength: 3 }),
@@ -342,7 +342,7 @@ describe('ordinary records', () => {
   })
 })
 
-test('reads valid and damaged records alike with and without the fast path', () => {
+test('reads valid and damaged records alike with and without the fast path', async () => {
   const field = fc.option(fc.constantFrom(0, 1, 5, 63, 64, 200).map((size) => new Uint8Array(size)))
   const delta = fc.constantFrom(0, 1, 63, 64, 8191, 8192)
   const records = fc.array(fc.tuple(delta, field, field, fc.nat(9)), { minLength: 1, maxLength: 4 })
@@ -356,7 +356,7 @@ test('reads valid and damaged records alike with and without the fast path', () 
     }
     return states
   }
-  fc.assert(
+  await fc.assert(
     fc.property(records, damage, delta, fc.constantFrom(0, 0, -1, 1), (list, changes, firstOffset, countError) => {
       const builder = new RecordBatchBuilder()
       for (const [index, [timeMs, key, value, kind]] of list.entries()) {

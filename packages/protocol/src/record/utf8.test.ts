@@ -1,10 +1,10 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sizeOfUtf8, writeUtf8 } from './utf8.ts'
 
-test('any text, lone surrogates included, is written as TextEncoder does', () => {
+test('any text, lone surrogates included, is written as TextEncoder does', async () => {
   const unit = fc.oneof(fc.nat(0x7f), fc.nat(0x7ff), fc.nat(0xffff), fc.integer({ min: 0xd7ff, max: 0xe000 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(unit, { maxLength: 12 }), (units) => {
       const text = String.fromCharCode(...units)
       const expected = new TextEncoder().encode(text)

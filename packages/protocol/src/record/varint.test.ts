@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { sizeOfUnsignedVarint, sizeOfVarint, sizeOfVarlong, writeVarint, writeVarlong } from './varint.ts'
 
@@ -17,7 +17,7 @@ const edges = [7, 14, 21, 28, 31].flatMap((bits) => [
   1 - 2 ** (bits - 1),
 ])
 
-test('sizeOfVarint matches the bytes written for an int32', () => {
+test('sizeOfVarint matches the bytes written for an int32', async () => {
   const bytes = new Uint8Array(8)
   const check = (value: number) => {
     const end = writeVarint(bytes, 1, value)
@@ -25,10 +25,10 @@ test('sizeOfVarint matches the bytes written for an int32', () => {
     expect(sizeOfVarint(value)).toBe(end - 1)
   }
   for (const value of [0, -1, 1, 2 ** 31 - 1, -(2 ** 31), ...edges]) check(value | 0)
-  fc.assert(fc.property(fc.integer(), check), { seed: 1, numRuns: 500 })
+  await fc.assert(fc.property(fc.integer(), check), { seed: 1, numRuns: 500 })
 })
 
-test('sizeOfVarlong matches the bytes written for an int64', () => {
+test('sizeOfVarlong matches the bytes written for an int64', async () => {
   const bytes = new Uint8Array(16)
   const check = (value: bigint) => {
     const high = Number(BigInt.asIntN(32, value >> 32n))
@@ -42,7 +42,7 @@ test('sizeOfVarlong matches the bytes written for an int64', () => {
   }
   check(2n ** 63n - 1n)
   check(-(2n ** 63n))
-  fc.assert(fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), check), { seed: 2, numRuns: 500 })
+  await fc.assert(fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), check), { seed: 2, numRuns: 500 })
 })
 
 test('an uint32 without zigzag', () => {

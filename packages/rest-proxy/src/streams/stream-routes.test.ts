@@ -204,7 +204,7 @@ it('sends over a WebSocket no more records than the client has given credit for'
   await topicWith('socket', 1, ['a', '1'], ['b', '2'], ['c', '3'])
   const socket = new WebSocket(`${proxy.url}/topics/socket/stream?until=end&credit=2`)
   const messages = on(socket, 'message')
-  const next = async () => JSON.parse(String((await messages.next()).value[0]))
+  const next = async () => JSON.parse(String((await messages.next()).value![0]))
   let event = await next()
   while (event.event !== 'record') event = await next()
   expect([event, await next()]).toMatchObject([{ id: idAt('1'), data: { key: 'a' } }, { id: idAt('2') }])

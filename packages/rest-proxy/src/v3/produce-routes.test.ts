@@ -64,7 +64,7 @@ it('reports each record while the request is open, and continues after an invali
   sending.write(text('first'))
   const [response] = (await once(sending, 'response')) as [IncomingMessage]
   const lines = createInterface(response)[Symbol.asyncIterator]()
-  const next = async () => JSON.parse((await lines.next()).value)
+  const next = async () => JSON.parse((await lines.next()).value!)
   expect(await next()).toMatchObject({ error_code: 200, offset: 0 })
   sending.write(`{"value":{"type":"BINARY","data":"!"}}\n${text('second')}`)
   expect(await next()).toEqual({ error_code: 400, message: 'value.data is not valid base64' })

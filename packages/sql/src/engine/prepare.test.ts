@@ -1,5 +1,5 @@
 // @ts-nocheck
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Catalog } from '../catalog/catalog.ts'
 import { listSteps } from '../catalog/query-plan.ts'
@@ -265,7 +265,7 @@ describe('any text', () => {
     const texts = fc
       .tuple(fc.constantFrom(...seeds), fc.array(edit, { minLength: 1, maxLength: 2 }))
       .map(([tokens, edits]) => edits.reduce(mutate, tokens).join(' '))
-    const property = fc.asyncProperty(
+    const property = fc.property(
       fc.oneof({ arbitrary: texts, weight: 20 }, { arbitrary: fc.string({ unit: 'binary' }), weight: 1 }),
       async (text) => {
         await plan(text, shop).catch((error) => expect(error, error.stack).toBeInstanceOf(SqlError))

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { SqlError } from '../errors.ts'
 import { FunctionCatalog } from '../functions/catalog.ts'
@@ -103,7 +103,7 @@ describe('operators and casts', () => {
     expect(evaluator.typeOf(sql, COLUMNS)).toBe(expected)
   })
 
-  it('computes BIGINT arithmetic exactly on both sides of the safe range', () => {
+  it('computes BIGINT arithmetic exactly on both sides of the safe range', async () => {
     const near = (limit: bigint) => fc.bigInt(-9n, 9n).map((offset) => BigInt.asIntN(64, limit + offset))
     const integer = fc.oneof(
       fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
@@ -119,17 +119,17 @@ describe('operators and casts', () => {
         expected.map((value) => (value === null ? null : toBigintValue(value))),
       )
     })
-    fc.assert(property, { seed: 1, numRuns: 500 })
+    await fc.assert(property, { seed: 1, numRuns: 500 })
   })
 
-  it('matches LIKE patterns as the equivalent regular expression does', () => {
+  it('matches LIKE patterns as the equivalent regular expression does', async () => {
     const like = compilePredicate(evaluator.bind('a LIKE b', { A: "''", B: "''" }).bound, evaluator.environment)
     const strings = (alphabet: string) => fc.string({ unit: fc.constantFrom(...alphabet), maxLength: 6 })
     const property = fc.property(strings('ab😀'), strings('ab😀%%_'), (text, pattern) => {
       const regex = new RegExp(`^${pattern.replaceAll('%', '.*').replaceAll('_', '.')}$`, 'u')
       expect(like([text, pattern])).toBe(regex.test(text))
     })
-    fc.assert(property, { seed: 2, numRuns: 3000 })
+    await fc.assert(property, { seed: 2, numRuns: 3000 })
   })
 
   it('keeps names and literals out of the generated code', () => {

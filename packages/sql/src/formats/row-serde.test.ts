@@ -2,7 +2,7 @@ import { isTransientFailure } from '@ottla/client'
 import { type Json, parseJson } from '@ottla/java-compat/json'
 import { createMemoryRegistry } from '@ottla/schema-registry/memory'
 import { avro, RegistryClient } from '@ottla/serdes'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SqlDecimal } from '../types/decimal.ts'
 import * as sql from '../types/sql-type.ts'
@@ -179,17 +179,17 @@ describe('JSON', () => {
     expect(results.map((bytes) => JSON.parse(Buffer.from(bytes).toString()).S)).toEqual(texts)
   })
 
-  test('writes every digit of a decimal', () => {
+  test('writes every digit of a decimal', async () => {
     const unscaled = fc.oneof(fc.bigInt(-2000n, 2000n), fc.bigInt(-(2n ** 54n), 2n ** 54n))
     const property = fc.property(unscaled, fc.nat(12), (digits, scale) => {
       const codec = new JsonCodec([{ name: 'D', type: sql.decimalType(30, scale) }], true)
       const decimal = new SqlDecimal(digits, scale)
       expect(String(codec.serialize([decimal]))).toBe(decimal.toString())
     })
-    fc.assert(property, { seed: 2, numRuns: 500 })
+    await fc.assert(property, { seed: 2, numRuns: 500 })
   })
 
-  test('the scanner returns what the general parser returns, or gives up', { tags: 'slow' }, () => {
+  test('the scanner returns what the general parser returns, or gives up', { tags: 'slow' }, async () => {
     const type = structType(fieldsOf({ ...scalarTypes, ...nestedTypes, SMALL: sql.decimalType(4, 2), id: INTEGER }))
     const shape = new JsonShape(type)
     const unusedShape = new JsonShape(type)
@@ -226,7 +226,7 @@ describe('JSON', () => {
       scannedCount++
       expect(scanned).toEqual(convertJson(parseJson(bytes.toString()), type))
     })
-    fc.assert(agrees, { seed: 1, numRuns: 5000 })
+    await fc.assert(agrees, { seed: 1, numRuns: 5000 })
     expect(scannedCount).toBeGreaterThan(1000)
   })
 

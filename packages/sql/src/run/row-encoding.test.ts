@@ -1,5 +1,5 @@
 // @ts-nocheck
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { comparatorFor } from '../types/compare.ts'
 import { SqlDecimal } from '../types/decimal.ts'
@@ -30,8 +30,8 @@ const { value } = fc.letrec((tie) => ({
   ),
 }))
 
-test('decodes every row to the values that were encoded', () => {
-  fc.assert(
+test('decodes every row to the values that were encoded', async () => {
+  await fc.assert(
     fc.property(fc.array(value), (row) => void expect(decodeRow(encodeRow(row))).toEqual(row)),
     { seed: 1, numRuns: 200 },
   )
@@ -78,12 +78,12 @@ test('rejects a row that is cut short', () => {
   expect(() => decodeRow(encodeRow(['customer']).subarray(0, 5))).toThrow('ends in the middle of a value')
 })
 
-test.each(scalars)('sorts the bytes of %j as ORDER BY sorts its values', (type, values) => {
+test.each(scalars)('sorts the bytes of %j as ORDER BY sorts its values', async (type, values) => {
   const property = fc.property(values, values, fc.boolean(), (a, b, isDescending) => {
     const encode = (one) => encodeSortKey([one], [{ type, isDescending, isNullFirst: false }])
     const [first, second] = isDescending ? [b, a] : [a, b]
     expect(Buffer.compare(encode(a), encode(b))).toBe(Math.sign(comparatorFor(type)(first, second)) || 0)
     expect(Buffer.compare(encode(a), encode(null))).toBe(-1)
   })
-  fc.assert(property, { seed: 2, numRuns: 200 })
+  await fc.assert(property, { seed: 2, numRuns: 200 })
 })

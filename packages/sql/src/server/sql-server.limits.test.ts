@@ -155,7 +155,7 @@ describe('key lookups', () => {
     const frames: unknown[] = []
     const stream = session.request({ ':method': 'POST', ':path': '/query-stream' }).end(JSON.stringify({ sql: lookup }))
     await once(
-      stream.on('data', (frame) => frames.push(JSON.parse(frame))),
+      stream.on('data', (frame) => frames.push(JSON.parse(String(frame)))),
       'end',
     )
     expect(frames).toMatchObject([{ columnNames: ['N'] }, [2]])

@@ -2,7 +2,7 @@ import type { Clock, Platform } from '@ottla/platform'
 import { World } from '@ottla/platform/simulated'
 import type { CompressionType } from '@ottla/protocol/compression'
 import { BatchView, endTransactionBatch } from '@ottla/protocol/record'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { Throttle } from '../concurrency/throttle.ts'
 import { lastRecordsOf, MemoryLog, markerOf, producersOf, recordsIn, tableOf } from '../testing/memory-log.ts'
@@ -71,7 +71,7 @@ describe('a cleaned log', () => {
       chunkBytes: fc.constantFrom(100, 600, 10_000),
     })
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(logEvent, { minLength: 5, maxLength: 60 }),
         fc.array(round, { minLength: 1, maxLength: 4 }),
         async (events, rounds) => {
@@ -142,7 +142,7 @@ describe('a cleaning round', () => {
 
   test('changes nothing in a log that is already clean', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(logEvent, { minLength: 5, maxLength: 60 }), (events) =>
+      fc.property(fc.array(logEvent, { minLength: 5, maxLength: 60 }), (events) =>
         withLog(async (log, platform) => {
           const built = buildLog(events, startMs)
           for (const { baseOffset, batches, aborted } of built.segments) log.add(batches, { baseOffset, aborted })

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { KeyList } from './key-list.ts'
 import { newOffsetMap, OffsetMap, SLOT_BYTES, TableMemory } from './offset-map.ts'
@@ -23,9 +23,9 @@ const get = (map: OffsetMap, key: string) => {
 }
 
 describe('an offset map', () => {
-  test('returns the latest offset of each key, in any insertion order', () => {
+  test('returns the latest offset of each key, in any insertion order', async () => {
     const operation = fc.record({ key: fc.string({ maxLength: 20 }), offset: fc.integer({ min: 50, max: 2 ** 45 }) })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(operation, { maxLength: 300 }), (operations) => {
         const map = create({ baseOffset: 50 })
         const model = new Map<string, number>()
@@ -40,11 +40,11 @@ describe('an offset map', () => {
     )
   })
 
-  test('has the same results for batched and single operations', () => {
+  test('has the same results for batched and single operations', async () => {
     const records = fc.array(fc.record({ key: fc.integer({ max: 60, min: 0 }).map(String), offset: fc.nat(1_000) }), {
       maxLength: 700,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(records, (operations) => {
         // Use few slots to force collisions.
         const [together, alone] = [create({ recordsMax: 60 }), create({ recordsMax: 60 })]

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   formatEpochCheckpoint,
@@ -16,18 +16,18 @@ test('formats an offset checkpoint as Kafka does', () => {
   expect(formatOffsetCheckpoint([])).toBe('0\n0\n')
 })
 
-test('round-trips offset and epoch checkpoints', () => {
+test('round-trips offset and epoch checkpoints', async () => {
   const entry = fc.record({
     topic: fc.stringMatching(/^[a-zA-Z0-9._-]+$/),
     partition: fc.nat(),
     offset: fc.maxSafeNat(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry), (entries) => {
       expect(parseOffsetCheckpoint(formatOffsetCheckpoint(entries))).toEqual(entries)
     }),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.record({ epoch: fc.nat(), startOffset: fc.maxSafeNat() })), (entries) => {
       expect(parseEpochCheckpoint(formatEpochCheckpoint(entries))).toEqual(entries)
     }),

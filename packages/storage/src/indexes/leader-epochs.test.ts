@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { LeaderEpochs } from './leader-epochs.ts'
 
@@ -125,13 +125,13 @@ test('copies another cache, and becomes dirty only if the entries differ', () =>
   }
 })
 
-test('keeps epochs and offsets increasing after any assignments and truncations', () => {
+test('keeps epochs and offsets increasing after any assignments and truncations', async () => {
   const operation = fc.oneof(
     fc.tuple(fc.constant('assign' as const), fc.nat(20), fc.nat(100)),
     fc.tuple(fc.constant('end' as const), fc.nat(100), fc.constant(0)),
     fc.tuple(fc.constant('start' as const), fc.nat(100), fc.constant(0)),
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(operation), (operations) => {
       const epochs = new LeaderEpochs()
       for (const [kind, first, second] of operations) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { OffsetIndex } from './offset-index.ts'
 
@@ -35,9 +35,9 @@ test.each([
   expect(OffsetIndex.decode(bytesOf(hex), 15123)).toBeUndefined()
 })
 
-test('positionUpTo agrees with a linear scan', () => {
+test('positionUpTo agrees with a linear scan', async () => {
   const steps = fc.array(fc.integer({ min: 1, max: 90 }), { maxLength: 200 })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(10_000), (places, wanted) => {
       const index = new OffsetIndex()
       let position = 0
@@ -52,11 +52,11 @@ test('positionUpTo agrees with a linear scan', () => {
   )
 })
 
-test('lookup agrees with a scan', () => {
+test('lookup agrees with a scan', async () => {
   const steps = fc.array(fc.tuple(fc.integer({ min: 1, max: 1000 }), fc.integer({ min: 1, max: 9000 })), {
     maxLength: 200,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(250_000), (pairs, wanted) => {
       const index = new OffsetIndex()
       let offset = 0

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { compareInt64, TimeIndex } from './time-index.ts'
 
@@ -46,9 +46,9 @@ test('preserves all 64 bits of a timestamp', () => {
   expect(Buffer.from(index.encode(1)).toString('hex')).toBe('7ffffffffffffffe00000002')
 })
 
-test('compares 32-bit halves in int64 order', () => {
+test('compares 32-bit halves in int64 order', async () => {
   const int64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n })
-  fc.assert(
+  await fc.assert(
     fc.property(int64, int64, (left, right) => {
       const expected = left < right ? -1 : left === right ? 0 : 1
       expect(compareInt64(...halves(left), ...halves(right))).toBe(expected)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { ProducerState, type SequencedBatch, type TransactionMarker } from './producer-state.ts'
 import { IN_OPEN_TRANSACTION, NO_GUARD } from './verification-guards.ts'
@@ -75,14 +75,14 @@ describe('sequence check', () => {
   })
 })
 
-test('rolls back any sequence of batches and markers completely', () => {
+test('rolls back any sequence of batches and markers completely', async () => {
   const added = fc.record({
     producerId: fc.nat(3),
     producerEpoch: fc.nat(2),
     isTransactional: fc.boolean(),
     isMarker: fc.boolean(),
   })
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(added), fc.array(added), (kept, undone) => {
       const state = new ProducerState()
       let lastOffset = 0

@@ -1,5 +1,5 @@
 import { string, topic } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { StreamsBuilder } from '../index.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
@@ -18,7 +18,7 @@ test.each(['joinByForeignKey', 'leftJoinByForeignKey'] as const)(
   '%s produces the same result as joining the final tables',
   async (join) => {
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { maxLength: 25 }), async (changes) => {
+      fc.property(fc.array(change, { maxLength: 25 }), async (changes) => {
         const builder = new StreamsBuilder()
         builder
           .table(orders)

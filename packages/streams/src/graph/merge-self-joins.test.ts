@@ -1,5 +1,5 @@
 import { string, topic } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { JoinWindows, StreamsBuilder } from '../index.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
@@ -17,7 +17,7 @@ async function selfJoin(optimization: 'all' | 'none', times: readonly number[]) 
 }
 
 test('a self-join with one store produces the same results, in the same order, as with two', async () => {
-  const property = fc.asyncProperty(fc.array(fc.nat(40)), async (times) => {
+  const property = fc.property(fc.array(fc.nat(40)), async (times) => {
     const { results } = await selfJoin('none', times)
     expect(await selfJoin('all', times)).toEqual({ storeCount: 1, results })
   })

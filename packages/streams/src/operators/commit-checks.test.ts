@@ -1,5 +1,5 @@
 import { string, topic } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { type KTable, StreamsBuilder } from '../index.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
@@ -60,7 +60,7 @@ test.each(Object.keys(joins))(
   { tags: 'slow' },
   async (name) => {
     const join = joins[name]!
-    const property = fc.asyncProperty(scenario, async ({ changes, cached, cacheMaxBytes, isFiltered }) => {
+    const property = fc.property(scenario, async ({ changes, cached, cacheMaxBytes, isFiltered }) => {
       const builder = new StreamsBuilder({ defaults: serdes })
       const fits = (value: string) => !isFiltered || value !== '1b'
       const [left, right] = ['left', 'right'].map((side) => {

@@ -1,6 +1,6 @@
 // @ts-nocheck
 import { json, string } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { KeyValueTableStore } from './key-value-table-store.ts'
 import { MemoryRows } from './rows/memory-rows.ts'
@@ -17,13 +17,13 @@ function open(cacheRoom, { log = () => {}, isImmutable = true } = {}) {
   return store
 }
 
-test('a lookup finds the same entry as a read, also while a write flushes the record cache', () => {
+test('a lookup finds the same entry as a read, also while a write flushes the record cache', async () => {
   const kind = fc.constantFrom('put', 'put', 'delete', 'flush', 'look')
   const steps = fc.array(fc.tuple(kind, fc.constantFrom(1, '1', 2, 'a', 'b'), fc.nat(500)), {
     size: 'large',
     maxLength: 80,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(1500), (all, usedBytes) => {
       const room = { maxBytes: 1500, usedBytes }
       const standby = open(room)

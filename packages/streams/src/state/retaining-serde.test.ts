@@ -1,6 +1,6 @@
 // @ts-nocheck
 import { string } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { StreamsBuilder, TimeWindows } from '../index.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
@@ -36,7 +36,7 @@ function open(retains) {
 
 test('a store that retains values reads, logs and forwards the same as one that serializes them', {
   tags: 'slow',
-}, () => {
+}, async () => {
   const kind = fc.constantFrom('put', 'put', 'put', 'put', 'get', 'get', 'getFlushed', 'delete', 'scan', 'flush')
   const steps = fc.array(fc.tuple(kind, fc.constantFrom('a', 'a', 'b', 'c', 'd'), fc.nat(999)), { size: 'large' })
   const run = (retains, all) => {
@@ -49,7 +49,7 @@ test('a store that retains values reads, logs and forwards the same as one that 
     store.flush()
     return seen
   }
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => void expect(run(true, all)).toEqual(run(false, all))),
     { seed: 1, numRuns: 200 },
   )
@@ -125,7 +125,7 @@ test('hopping windows that retain values write the same as others, also if the c
   const action = fc.constantFrom('add', 'add', 'add', 'add', 'wait', 'delete')
   const record = fc.tuple(fc.constantFrom('a', 'b'), action, fc.nat(20))
   await fc.assert(
-    fc.asyncProperty(fc.array(record, { minLength: 30 }), fc.integer({ min: 100, max: 1500 }), async (...input) => {
+    fc.property(fc.array(record, { minLength: 30 }), fc.integer({ min: 100, max: 1500 }), async (...input) => {
       expect(await run(true, ...input)).toEqual(await run(false, ...input))
     }),
     { seed: 1, numRuns: 20 },

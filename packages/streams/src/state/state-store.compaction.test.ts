@@ -1,5 +1,5 @@
 import { string } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import {
   keyValueStore,
@@ -20,12 +20,12 @@ const text = { key: string(), value: string(), isInMemory: true }
 const keys = ['ann', 'bob']
 const writes = fc.array(fc.tuple(fc.constantFrom(...keys), fc.constantFrom('x', 'y', 'z', null), fc.nat(20)))
 
-function expectSameAfterCompaction<Store extends StateStore>(
+async function expectSameAfterCompaction<Store extends StateStore>(
   builder: StoreBuilder<Store>,
   put: (store: Store, key: string, value: string | null, timestamp: number) => unknown,
   get: (store: Store, key: string) => unknown,
   drain?: (store: Store) => unknown,
-): void {
+): Promise<void> {
   function open(changelog: ChangelogRecord[]): Store {
     const store = builder.build({ cacheMaxBytes: 0, persistentRows: () => new MemoryRows() } as never)
     const log = (_name: string, record: ChangelogRecord) => changelog.push(record)
@@ -37,7 +37,7 @@ function expectSameAfterCompaction<Store extends StateStore>(
     const before = keys.map((key) => get(store, key))
     return [before, put(store, 'ann', 'next', 20), keys.map((key) => get(store, key)), drain?.(store)]
   }
-  fc.assert(
+  await fc.assert(
     fc.property(writes, (all) => {
       const changelog: ChangelogRecord[] = []
       const store = open(changelog)
@@ -97,7 +97,7 @@ test('a join buffer emits the same records in the same order after compaction', 
     if (first !== undefined) buffer.delete(first.rowKey)
     return first?.record
   }
-  expectSameAfterCompaction(
+  return expectSameAfterCompaction(
     JoinBuffer.builder('s', text),
     (buffer, key, value, at) => (value === null ? take(buffer) : buffer.add(new StreamRecord(key, value, at % 3))),
     (buffer) => buffer.earliestTime,

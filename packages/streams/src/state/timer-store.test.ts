@@ -1,5 +1,5 @@
 import { string, topic } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import {
   type KeyValueStore,
@@ -50,7 +50,7 @@ it.each<By>(['streamTime', 'wallClock'])('fires the timers by %s as a model does
     elapsedMs: fc.nat(30),
     restarts: fc.boolean(),
   })
-  const property = fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+  const property = fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
     const driver = new TopologyTestDriver(topologyOf(by))
     const [input, output] = [driver.createInputTopic(topic('in', text)), driver.createOutputTopic(topic('out', text))]
     const model = new Map<string, number>()

@@ -1,5 +1,5 @@
 import { string, topic } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { StreamsBuilder, type VersionedKeyValueStore } from '../index.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
@@ -27,11 +27,11 @@ test('joins a record with the table version as of its timestamp, including late 
   expect(joined.readValuesToList()).toEqual(['r1+late'])
 })
 
-test('returns the value for each time in its history, in any write order', () => {
+test('returns the value for each time in its history, in any write order', async () => {
   const puts = fc.array(fc.record({ time: fc.nat(300), value: fc.option(fc.constantFrom('x', 'y', 'z')) }), {
     maxLength: 40,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(puts, (all) => {
       const builder = new StreamsBuilder()
       builder.table(table, { store: 'versions', history: 100 })

@@ -1,6 +1,6 @@
 import { int64 } from '@ottla/connect'
 import { MemoryObjectStore } from '@ottla/tiered-storage'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { parquetReadObjects } from 'hyparquet'
 import { parquetWriteBuffer } from 'hyparquet-writer'
 import { expect, it } from 'vitest'
@@ -69,7 +69,7 @@ async function read(schema: StructType, file: { bytes: Uint8Array }): Promise<Ro
 
 it.each(Object.keys(scalars))('writes %s values with their exact bounds', (type) =>
   fc.assert(
-    fc.asyncProperty(fc.array(fc.option(scalars[type]!), { minLength: 1 }), async (values) => {
+    fc.property(fc.array(fc.option(scalars[type]!), { minLength: 1 }), async (values) => {
       const schema = struct(field(1, type))
       const file = await write(
         schema,
@@ -104,7 +104,7 @@ it.each(['zstd', 'gzip', 'snappy', 'uncompressed'])('writes nested values with %
     field(2, list(3, list(4, struct(field(5, 'long', true), field(6, map))))),
     field(11, struct(field(12, 'string', true), field(13, 'int')), true),
   )
-  const rows = fc.sample(cellsOf(schema), { numRuns: 100, seed: 1 }) as Row[]
+  const rows = (await fc.sample(cellsOf(schema), { numRuns: 100, seed: 1 })) as Row[]
   expect(await read(schema, await write(schema, rows, codec))).toEqual(rows)
 })
 

@@ -1,5 +1,5 @@
 import { BatchView } from '@ottla/protocol/record'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, it } from 'vitest'
 import { BatchWriter, batchBytesFor, stampBatch } from './batch-writer.ts'
 
@@ -16,8 +16,8 @@ const record = fc.record({
 })
 const bytesOf = (given: string | Uint8Array | null) => (given === null ? null : Buffer.from(given as string))
 
-it('writes records that decode unchanged, with strings as UTF-8, into a buffer of the estimated size', () => {
-  fc.assert(
+it('writes records that decode unchanged, with strings as UTF-8, into a buffer of the estimated size', async () => {
+  await fc.assert(
     fc.property(fc.array(record, { minLength: 1, maxLength: 20 }), (records) => {
       const size = records.reduce((sum, { key, value, headers }) => sum + batchBytesFor(key, value, headers), 0)
       const writer = new BatchWriter(Buffer.alloc(size))

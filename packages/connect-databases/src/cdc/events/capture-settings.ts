@@ -329,17 +329,17 @@ export function commonProblems(
     if (properties[include]?.trim() && properties[exclude]?.trim())
       problems[exclude] = `${include} and ${exclude} cannot both be set`
   }
-  const require = (name: keyof CommonSettings, reason: string) => {
+  const needs = (name: keyof CommonSettings, reason: string) => {
     if (settings[name] === '') problems[name] = `${name} is required ${reason}`
   }
   if (settings['topic.naming.strategy'].includes('Regex')) {
-    require('topic.regex', 'by this topic.naming.strategy')
-    require('topic.replacement', 'by this topic.naming.strategy')
+    needs('topic.regex', 'by this topic.naming.strategy')
+    needs('topic.replacement', 'by this topic.naming.strategy')
   }
-  if (settings['topic.key.field.regex'] !== '') require('topic.key.field.replacement', 'with topic.key.field.regex')
+  if (settings['topic.key.field.regex'] !== '') needs('topic.key.field.replacement', 'with topic.key.field.regex')
   if (settings['signal.enabled.channels'].includes('kafka'))
-    require('signal.kafka.bootstrap.servers', 'by the kafka signal channel')
+    needs('signal.kafka.bootstrap.servers', 'by the kafka signal channel')
   if (settings['notification.enabled.channels'].includes('sink'))
-    require('notification.sink.topic.name', 'by the sink notification channel')
+    needs('notification.sink.topic.name', 'by the sink notification channel')
   return problems
 }

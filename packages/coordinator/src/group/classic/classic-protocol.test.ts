@@ -1,6 +1,6 @@
 import { type ErrorName, errorNameOf, KafkaError, type MessageInput } from '@ottla/protocol'
 import type { JoinGroupResponse } from '@ottla/protocol/messages'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { failureOf, GroupScene } from '../testing/group-scene.ts'
 
@@ -129,7 +129,7 @@ describe('members that join, pause and leave at random', () => {
     timeout: 60_000,
   }, async () => {
     await fc.assert(
-      fc.asyncProperty(plans, fc.constantFrom(0, 3_000), fc.integer({ min: 2, max: 5 }), async (all, delay, rounds) => {
+      fc.property(plans, fc.constantFrom(0, 3_000), fc.integer({ min: 2, max: 5 }), async (all, delay, rounds) => {
         const scene = new GroupScene({ config: { initialRebalanceDelayMs: delay } })
         await scene.run(async () => {
           const seen = new Generations()
@@ -158,7 +158,7 @@ describe('members that join, pause and leave at random', () => {
     })
     const faults = fc.array(fault, { minLength: 1, maxLength: 12 })
     await fc.assert(
-      fc.asyncProperty(plans, faults, fc.integer({ min: 2, max: 5 }), async (all, faults, rounds) => {
+      fc.property(plans, faults, fc.integer({ min: 2, max: 5 }), async (all, faults, rounds) => {
         const scene = new GroupScene()
         await scene.run(async () => {
           const seen = new Generations()

@@ -36,7 +36,7 @@ it('uses a custom stream factory, whether or not its stream is already connected
       const there = new PassThrough()
       const back = new PassThrough()
       there.on('data', (chunk: Uint8Array) => back.write(chunk))
-      return Duplex.from({ writable: there, readable: back })
+      return Duplex.from({ writable: there, readable: back } as never)
     },
   })
   for (const network of [straight, inside]) {

@@ -1,5 +1,5 @@
 // @ts-nocheck
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { structType } from '../../types/sql-type.ts'
 import { JsonScanner } from './json-scanner.ts'
@@ -43,11 +43,11 @@ test.each(TYPES)('a compiled layout reads and rejects the same values of $kind a
   }
 })
 
-test('a compiled layout agrees with the scanner on damaged records', () => {
+test('a compiled layout agrees with the scanner on damaged records', async () => {
   const sample = '{"c":"web shop","a":7000000000123,"\');throw 1//":[],"b":12.50}'
   const [compiled, plain] = prepare([TYPES[1], TYPES[8], TYPES[3]], sample)
   const damage = fc.tuple(fc.nat(sample.length), fc.constantFrom(0, 1, 99), fc.constantFrom('', ...'{}",:. 0a\\é'))
-  fc.assert(
+  await fc.assert(
     fc.property(damage, ([at, removed, added]) => {
       const text = sample.slice(0, at) + added + sample.slice(at + removed)
       expect(scan(text, compiled), text).toEqual(scan(text, plain))

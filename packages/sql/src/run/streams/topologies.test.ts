@@ -1,5 +1,5 @@
 // @ts-nocheck
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SqlTestDriver } from '../../testing/index.ts'
 
@@ -183,7 +183,7 @@ describe('top-N', () => {
     'over a %s has the rows that sorting all of them would give',
     { tags: 'slow' },
     async (type) => {
-      const property = fc.asyncProperty(updates, async (all) => {
+      const property = fc.property(updates, async (all) => {
         const sql = new SqlTestDriver()
         await sql.execute(`CREATE ${type} s (id INT ${type === 'TABLE' ? 'PRIMARY' : ''} KEY, team STRING, score INT) WITH (KAFKA_TOPIC='s', FORMAT='JSON');
         CREATE TABLE top AS SELECT team, ROW_NUMBER() OVER (PARTITION BY team ORDER BY score DESC) AS place, id FROM s QUALIFY place <= 3;`)
@@ -227,7 +227,7 @@ test.each([
   'SESSION (2 SECONDS)',
 ])('EMIT FINAL counts every record once in %s, however far time jumps', async (window) => {
   const gaps = fc.array(fc.constantFrom(0, 1, 3, 70, 100_000), { minLength: 1, maxLength: 25, size: 'max' })
-  const property = fc.asyncProperty(gaps, async (seconds) => {
+  const property = fc.property(gaps, async (seconds) => {
     const sql = await start(
       `CREATE TABLE c AS SELECT customer, COUNT(*) n FROM orders WINDOW ${window} GROUP BY customer EMIT FINAL;`,
     )

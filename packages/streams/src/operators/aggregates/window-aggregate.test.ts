@@ -1,5 +1,5 @@
 import { string, topic } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { SessionWindows, SlidingWindows, StreamsBuilder, TimeWindows, type WindowStore } from '../../index.ts'
 import { Step } from '../../runtime/step.ts'
@@ -35,28 +35,23 @@ const shown = (found: number[]) => found.sort((a, b) => a - b).join(' ')
 
 test('hopping windows contain every record between their start and end, in any arrival order', async () => {
   await fc.assert(
-    fc.asyncProperty(
-      times,
-      fc.integer({ min: 1, max: 40 }),
-      fc.integer({ min: 1, max: 40 }),
-      async (timestamps, a, b) => {
-        const [advance, size] = [Math.min(a, b), Math.max(a, b)]
-        const windows = TimeWindows.ofSizeAndGrace(size, GRACE).advanceBy(advance)
-        const expected = []
-        for (let start = 0; start <= 200; start += advance) {
-          const held = timestamps.filter((time) => time >= start && time < start + size)
-          if (held.length > 0) expected.push([start, start + size, shown(held)])
-        }
-        expect(await lastResults(windows, timestamps)).toEqual(expected)
-      },
-    ),
+    fc.property(times, fc.integer({ min: 1, max: 40 }), fc.integer({ min: 1, max: 40 }), async (timestamps, a, b) => {
+      const [advance, size] = [Math.min(a, b), Math.max(a, b)]
+      const windows = TimeWindows.ofSizeAndGrace(size, GRACE).advanceBy(advance)
+      const expected = []
+      for (let start = 0; start <= 200; start += advance) {
+        const held = timestamps.filter((time) => time >= start && time < start + size)
+        if (held.length > 0) expected.push([start, start + size, shown(held)])
+      }
+      expect(await lastResults(windows, timestamps)).toEqual(expected)
+    }),
     seeded,
   )
 })
 
 test('sliding windows contain every set of records within the time difference', async () => {
   await fc.assert(
-    fc.asyncProperty(times, fc.integer({ min: 1, max: 40 }), async (timestamps, difference) => {
+    fc.property(times, fc.integer({ min: 1, max: 40 }), async (timestamps, difference) => {
       const windows = SlidingWindows.ofTimeDifferenceAndGrace(difference, GRACE)
       const results = await lastResults(windows, timestamps)
       for (const [start, end, held] of results) {
@@ -72,7 +67,7 @@ test('sliding windows contain every set of records within the time difference', 
 
 test('sessions hold records that follow each other within the gap', async () => {
   await fc.assert(
-    fc.asyncProperty(times, fc.integer({ min: 1, max: 40 }), async (timestamps, gap) => {
+    fc.property(times, fc.integer({ min: 1, max: 40 }), async (timestamps, gap) => {
       const windows = SessionWindows.ofInactivityGapAndGrace(gap, GRACE)
       const expected = []
       for (const time of [...timestamps].sort((a, b) => a - b)) {

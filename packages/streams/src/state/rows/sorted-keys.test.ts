@@ -1,11 +1,11 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { SortedKeys } from './sorted-keys.ts'
 
 const key = fc.string({ unit: fc.constantFrom('a', 'b', '\0', '\xff'), maxLength: 6 })
 
-test('returns the keys of a range in order after any additions and deletions', () => {
-  fc.assert(
+test('returns the keys of a range in order after any additions and deletions', async () => {
+  await fc.assert(
     fc.property(
       fc.array(key),
       fc.array(key, { maxLength: 2000 }),

@@ -1,6 +1,6 @@
 // @ts-nocheck
 import { json, string } from '@ottla/client'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { MemoryRows } from '../rows/memory-rows.ts'
 import { joinWindowStore } from './window-stores.ts'
@@ -12,13 +12,13 @@ function open(isImmutable, log = () => {}) {
   return store
 }
 
-test.each([true, false])('a probe finds the same entries as a scan (immutable: %s)', (isImmutable) => {
+test.each([true, false])('a probe finds the same entries as a scan (immutable: %s)', async (isImmutable) => {
   const kind = fc.constantFrom('put', 'probe', 'probe', 'probe')
   const steps = fc.array(fc.tuple(kind, fc.constantFrom('a', 'ab'), fc.nat(40), fc.nat(15)), {
     size: 'large',
     maxLength: 60,
   })
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const standby = open(isImmutable)
       const active = open(isImmutable, (_name, record) => standby.restore(record))

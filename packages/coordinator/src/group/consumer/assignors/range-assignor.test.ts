@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { assignorInput, ownersOf, type SceneMember, topicId, wantedPartitions } from '../../testing/assignor-scene.ts'
 import { rangeAssignor } from './range-assignor.ts'
@@ -27,8 +27,8 @@ function assign(members: readonly SceneMember[], partitions: readonly number[]) 
 }
 
 describe('rangeAssignor', () => {
-  it('assigns each partition to one subscriber, in ranges whose sizes differ by at most one', () => {
-    fc.assert(
+  it('assigns each partition to one subscriber, in ranges whose sizes differ by at most one', async () => {
+    await fc.assert(
       fc.property(anyMembers, counts, (members, partitions) => {
         const { input, assignment } = assign(members, partitions)
         expect(ownersOf(input, assignment).size).toBe(wantedPartitions(input))
@@ -44,8 +44,8 @@ describe('rangeAssignor', () => {
     )
   })
 
-  it('co-partitions topics with equal partition counts if members subscribe to all of them', () => {
-    fc.assert(
+  it('co-partitions topics with equal partition counts if members subscribe to all of them', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 9 }), fc.integer({ min: 1, max: 20 }), (size, partitions) => {
         const members = Array.from({ length: size }, (_, index) => ({ memberId: `m${index}`, topics: [0, 1] }))
         const { assignment } = assign(members, [partitions, partitions])
@@ -56,8 +56,8 @@ describe('rangeAssignor', () => {
     )
   })
 
-  it('does not depend on the order of the members', () => {
-    fc.assert(
+  it('does not depend on the order of the members', async () => {
+    await fc.assert(
       fc.property(anyMembers, counts, (members, partitions) => {
         const one = assign(members, partitions).assignment
         const other = assign(members.toReversed(), partitions).assignment

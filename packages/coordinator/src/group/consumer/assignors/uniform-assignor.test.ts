@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   assignorInput,
@@ -35,8 +35,8 @@ function spread(loads: readonly number[]): number {
 }
 
 describe('uniformAssignor', () => {
-  it('assigns each partition to one subscriber, regardless of the previous assignment', () => {
-    fc.assert(
+  it('assigns each partition to one subscriber, regardless of the previous assignment', async () => {
+    await fc.assert(
       fc.property(
         fc.oneof(sameTopics, anyTopics),
         fc.oneof(sameTopics, anyTopics),
@@ -52,8 +52,8 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('balances members with the same topics to within one partition, regardless of the previous assignment', () => {
-    fc.assert(
+  it('balances members with the same topics to within one partition, regardless of the previous assignment', async () => {
+    await fc.assert(
       fc.property(anyTopics, sameTopics, counts, (before, after, partitions) => {
         const { assignment } = assign(after, partitions, settled(uniformAssignor, before, partitions))
         expect(spread(loadsOf(assignment))).toBeLessThanOrEqual(1)
@@ -61,8 +61,8 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('balances an owner and every other subscriber of its topics to within one partition', () => {
-    fc.assert(
+  it('balances an owner and every other subscriber of its topics to within one partition', async () => {
+    await fc.assert(
       fc.property(anyTopics, counts, (members, partitions) => {
         const { assignment } = assign(members, partitions)
         const loads = new Map(members.map((member, index) => [member.memberId, loadsOf(assignment)[index]!]))
@@ -77,9 +77,9 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('does not change a balanced group, in any member order', () => {
-    fc.assert(
-      fc.property(fc.oneof(sameTopics, anyTopics), counts, fc.infiniteStream(fc.nat()), (members, partitions, keys) => {
+  it('does not change a balanced group, in any member order', async () => {
+    await fc.assert(
+      fc.property(fc.oneof(sameTopics, anyTopics), counts, fc.iterator(fc.nat()), (members, partitions, keys) => {
         const first = assign(members, partitions)
         const shuffled = members
           .map((member) => ({ member, key: keys.next().value as number }))
@@ -94,8 +94,8 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('moves only the partitions of a departed member, among members with the same topics', () => {
-    fc.assert(
+  it('moves only the partitions of a departed member, among members with the same topics', async () => {
+    await fc.assert(
       fc.property(sameTopics, counts, fc.nat(), (members, partitions, leaver) => {
         fc.pre(members.length > 1)
         const gone = members[leaver % members.length]!
@@ -111,8 +111,8 @@ describe('uniformAssignor', () => {
     )
   })
 
-  it('moves partitions only to a new member, among members with the same topics', () => {
-    fc.assert(
+  it('moves partitions only to a new member, among members with the same topics', async () => {
+    await fc.assert(
       fc.property(sameTopics, counts, (members, partitions) => {
         const before = assign(members, partitions)
         const joiner = { memberId: 'joiner', topics: members[0]!.topics }
