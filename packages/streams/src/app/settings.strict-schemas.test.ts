@@ -1,7 +1,7 @@
 import { Client, type Serde, string, topic } from '@ottla/client'
 import { createMemoryRegistry } from '@ottla/schema-registry/memory'
 import { avro, jsonSchema, protobuf } from '@ottla/serdes'
-import { describe, expect, test } from 'vitest'
+import { beforeEach, describe, expect, test, vi } from 'vitest'
 import { StreamsBuilder } from '../index.ts'
 import { TopologyTestDriver } from '../testing/index.ts'
 import { Scene, text } from '../testing/scene.ts'
@@ -10,6 +10,12 @@ const item = (...fields: object[]) => ({ type: 'record', name: 'Item', fields })
 const ITEM = item({ name: 'id', type: 'string' })
 const timed = (logicalType: string) => item({ name: 'at', type: { type: 'long', logicalType } })
 const wide = { id: 'a', note: 'lost' }
+
+// The serdes warn in the cases without strict schemas, and have their own tests of that.
+beforeEach(() => {
+  const warn = vi.spyOn(process, 'emitWarning').mockReturnValue()
+  return () => warn.mockRestore()
+})
 
 /** JSON Schema cannot express its rule, and its output differs from its input. */
 const even = {
