@@ -8,7 +8,7 @@ import { findJava, openSearchArchive } from './java.ts'
 import { QUICK_START_FLAGS } from './kafka-program.ts'
 import { ToolError } from './tool-error.ts'
 
-const VERSION = '2.19.1'
+const VERSION = '3.6.0'
 
 /** Starts one OpenSearch node without logins. Maven downloads it on first use. */
 export async function startOpenSearch() {
@@ -24,7 +24,7 @@ export async function startOpenSearch() {
   const [file, ...args] = [
     ...(isRoot ? ['setpriv', '--reuid=nobody', '--regid=nogroup', '--clear-groups'] : []),
     (await findJava()).java,
-    ...['-Xmx512m', ...QUICK_START_FLAGS, '-Djava.security.manager=allow', '-Dlog4j2.disable.jmx=true'],
+    ...['-Xmx512m', ...QUICK_START_FLAGS, `-javaagent:${home}/agent/opensearch-agent.jar`, '-Dlog4j2.disable.jmx=true'],
     ...[`-Dopensearch.path.home=${home}`, `-Dopensearch.path.conf=${home}/config`, '-cp', `${home}/lib/*`],
     ...['org.opensearch.bootstrap.OpenSearch', '-Ediscovery.type=single-node', '-Enetwork.host=127.0.0.1'],
     ...[
