@@ -1,4 +1,5 @@
 import { type Client, type Producer, recoveryOf, succeeded } from '@ottla/client'
+import { noteSituation } from '@ottla/platform'
 import type { SeededRandom } from '@ottla/platform/simulated'
 import { demand } from '../../checkers/violation.ts'
 import type { ClusterStage } from '../cluster/cluster-stage.ts'
@@ -8,8 +9,10 @@ import { GROUP, QUEUE } from './share-worker.ts'
 
 const DEAD = 'dead'
 const LONG_JOB_MS = 9_000
-/** How long a job may wait beside a free slot. It covers a few requests over the slowest links. */
+/** How long a job may wait beside a free slot, if no link between the brokers is slow. */
 const WAIT_MS_MAX = 3_000
+/** A session has one request in flight, and its acknowledgements wait for a replicated write. Two can precede a fetch. */
+const SLOW_HOPS = 10
 const OUTAGES = [Object.assign(new Error('connect'), { code: 'ECONNREFUSED' }), new Error('HTTP 500')]
 
 /** A queue whose workers are deployed and killed while their service fails. */
@@ -126,18 +129,17 @@ export class QueueWork implements ClusterWork {
 
   /** Without faults of the cluster, no job waits beside a free slot, and neither a deploy nor an outage costs an attempt. */
   async #checkHealthyQueue(client: Client, producer: Producer): Promise<void> {
-    const { world } = this.#stage
+    const { world, plan } = this.#stage
     const { jobs } = this.#service
+    const slowestMs = Math.max(0, ...plan.slowLinks.map((link) => link.slowestMs))
     const first = jobs.length
     for (let step = 0; step < 100; step += 1) {
       if (step % 20 === 0) await this.#send(producer, 12, step < 40 ? 2 : 0)
       if (step === 10 || step === 30) this.#deploy()
       await world.sleep(100)
-      const free = this.#workers.filter((worker) => worker.measureFreeMs() > WAIT_MS_MAX)
-      const id = jobs.findIndex(
-        ({ calls, dueMs = world.nowMs }) => calls.length === 0 && world.nowMs - dueMs > WAIT_MS_MAX,
-      )
-      demand(free.length === 0 || id === -1, () => `job ${id} waits, although ${free[0]!.name} has a free slot`)
+      noteSituation('job-waits-for-slow-acknowledgements', this.#describeWait(WAIT_MS_MAX) !== undefined)
+      const wait = this.#describeWait(WAIT_MS_MAX + SLOW_HOPS * slowestMs)
+      demand(wait === undefined, () => wait!)
     }
     this.#service.failure = this.#random.pick(OUTAGES)
     await this.#send(producer, 12, 0)
@@ -148,6 +150,14 @@ export class QueueWork implements ClusterWork {
       const isRight = doneCount <= 1 && calls.every((deliveryCount) => deliveryCount === 1)
       demand(isRight, () => `job ${first + index} was done ${doneCount} times, in the deliveries ${calls}`)
     }
+  }
+
+  /** Describes a job that has waited for longer than the limit beside a free slot, if there is one. */
+  #describeWait(limitMs: number): string | undefined {
+    const { nowMs } = this.#stage.world
+    const [free] = this.#workers.filter((worker) => worker.measureFreeMs() > limitMs)
+    const id = this.#service.jobs.findIndex(({ calls, dueMs = nowMs }) => calls.length === 0 && nowMs - dueMs > limitMs)
+    return free === undefined || id === -1 ? undefined : `job ${id} waits, although ${free.name} has a free slot`
   }
 
   async #until(holds: () => Promise<boolean>, intervalMs = 200): Promise<void> {
