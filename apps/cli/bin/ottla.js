@@ -44,7 +44,7 @@ function runBundle() {
   if (isBroker || isQuick) {
     require('../dist/cached-script.cjs').runScript(bundle, args)
   } else {
-    require('node:module').enableCompileCache?.()
+    require('node:module').enableCompileCache()
     void import(bundle.href).then(({ main }) => main(args))
   }
 }
