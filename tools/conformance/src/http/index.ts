@@ -9,7 +9,7 @@ const packages = [
   'kafka-bridge-client==0.7.1',
   'pymapr-kafkarest==0.1.1',
   'python-slugify==9.2.1',
-  'kafka-mcp==1.0.1',
+  'kafka-mcp==2.4.4',
   'httpx-sse==0.4.3',
   'websocket-client==1.9.2',
   'openapi-spec-validator==0.9.0',

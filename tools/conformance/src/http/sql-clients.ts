@@ -6,8 +6,9 @@ type Tell = (line: string) => void
 
 /** Tests `ottla-sql` with third-party clients of ksqlDB, and returns whether all passed. */
 export async function judgeSqlServer(program: BrokerProgram, tell: Tell): Promise<boolean> {
-  // ksql-python-ng passes an argument that httpx 0.28 has removed.
-  const python = await bringWithPip(['ksql-python-ng==0.29.0.1', 'ksqldb==1.0.1', 'httpx==0.27.2'], tell)
+  // ksql-python-ng passes an argument that httpx 0.28 has removed, and imports a module that Python has removed.
+  const packages = ['ksql-python-ng==0.29.0.1', 'ksqldb==1.0.1', 'httpx==0.27.2', 'standard-telnetlib==3.13.0']
+  const python = await bringWithPip(packages, tell)
   const npmFolder = await bringWithNpm(['ksqldb-client@1.0.5'], tell)
   const drivers = join(workspaceFolder(), 'tools/conformance/drivers')
   const broker = await BrokerProcess.launch(program, { settings: { 'group.initial.rebalance.delay.ms': '0' } })
