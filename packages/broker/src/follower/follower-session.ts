@@ -125,7 +125,7 @@ export class FollowerSession {
       partitions: all.map((followed) => {
         const { log, partition, leaderEpoch } = followed
         this.#inLeaderSession.set(partitionKey(topicId, partition.partition), followed)
-        followed.reportedStartOffset = log.servedStartOffset
+        followed.reportedStartOffset = followed.startOffset
         // Offset 0 tells the leader that this replica must not count as having any record.
         const { needsCopy } = log
         followed.hasReportedDamage = needsCopy
@@ -134,7 +134,7 @@ export class FollowerSession {
           currentLeaderEpoch: leaderEpoch,
           fetchOffset: needsCopy ? 0 : log.logEndOffset,
           lastFetchedEpoch: needsCopy ? -1 : log.leaderEpoch,
-          logStartOffset: log.servedStartOffset,
+          logStartOffset: followed.startOffset,
           partitionMaxBytes: this.#partitionMaxBytes,
         }
       }),
