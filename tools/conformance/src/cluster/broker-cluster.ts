@@ -159,12 +159,13 @@ export class BrokerCluster {
         .map(({ topic, partition, isr, replicas }) => `${topic}-${partition} has ${isr} of ${replicas}`),
     )
     const { admin } = await this.client()
-    await admin.partitions.electLeaders('preferred')
-    await until('the preferred replicas lead', async () =>
-      (await this.partitions())
+    await until('the preferred replicas lead', async () => {
+      // The election is repeated, because a broker with older metadata may have described the replicas above.
+      await admin.partitions.electLeaders('preferred')
+      return (await this.partitions())
         .filter(({ replicas, leader }) => leader !== replicas[0])
-        .map(({ topic, partition, leader, replicas }) => `${topic}-${partition} is led by ${leader} of ${replicas}`),
-    )
+        .map(({ topic, partition, leader, replicas }) => `${topic}-${partition} is led by ${leader} of ${replicas}`)
+    })
   }
 
   async dispose(): Promise<void> {

@@ -1,6 +1,6 @@
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { Client } from '@ottla/client'
 import { KafkaError } from '@ottla/protocol'
 import { alterPartitionReassignmentsApi, createTopicsApi, listOffsetsApi } from '@ottla/protocol/messages'
@@ -89,7 +89,11 @@ export async function judgeMixedTiering(layout: Layout, onStep: OnStep): Promise
     onStep(layout, 'Kafka deletes the segments of both', [])
   } catch (error) {
     const outputs = cluster.nodes.map(({ name, output }) => `${name}:\n${output}`)
-    throw new Error(`${error}\n${outputs.join('\n')}`, { cause: error })
+    // Only the objects and the remote log metadata show which broker has deleted a segment.
+    const kept = mkdtempSync(join(tmpdir(), 'ottla-failed-tiering-'))
+    for (const folder of [store, ...cluster.nodes.map((node) => node.folder)])
+      cpSync(folder, join(kept, basename(folder)), { recursive: true })
+    throw new Error(`${error}\n${outputs.join('\n')}\nThe store and the logs are in ${kept}`, { cause: error })
   } finally {
     await cluster.dispose()
     rmSync(store, { recursive: true, force: true })
