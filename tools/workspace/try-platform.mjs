@@ -15,8 +15,8 @@ const USAGE = `usage: node tools/workspace/try-platform.mjs PLATFORM...
 
   here    this machine, including npm start
   macos   Node.js with the platform name, the missing /proc and the case-insensitive names of macOS
-  wine    Node.js 26 and npm for Windows; needs Debian's wine and wine64
-  arm64   Node.js 26 for arm64; needs Debian's qemu-user, libc6-arm64-cross and libstdc++6-arm64-cross`
+  wine    Node.js 26 and npm for Windows; needs Wine 10, such as Debian 13's wine and wine64
+  arm64   Node.js 26 for arm64; needs Debian's qemu-user, libatomic1-arm64-cross and libstdc++6-arm64-cross`
 
 const SMOKE = 'platform-smoke.mjs'
 const folder = mkdtempSync(join(tmpdir(), 'ottla-platform-'))

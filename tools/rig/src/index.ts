@@ -35,6 +35,7 @@ export {
 export {
   debeziumPluginPath,
   findJava,
+  findOldJava,
   flinkJars,
   ICEBERG_VERSION,
   icebergJars,

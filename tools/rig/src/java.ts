@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto'
-import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { lastLines, runProgram } from './child-program.ts'
 import { ToolError } from './tool-error.ts'
@@ -24,6 +24,14 @@ export async function findJava(): Promise<JavaTools> {
     throw new ToolError(`Java ${version ?? '(unknown)'} is too old: the tests need 25 or later`)
   }
   return { java, version }
+}
+
+/** Finds Debian's Java 17. The SASL code of Kafka before 3.9.1 calls a method that Java 25 no longer supports. */
+export function findOldJava(): string {
+  const [java] = globSync('/usr/lib/jvm/java-17-openjdk-*/bin/java')
+  if (java === undefined)
+    throw new ToolError("Kafka with ZooKeeper needs Java 17; install Debian's openjdk-17-jre-headless")
+  return java
 }
 
 /**

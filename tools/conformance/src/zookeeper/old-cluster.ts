@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { TestAuthority } from '@ottla/platform/testing'
-import { adopt, findJava, freePorts, kafkaJars, lastLines, QUICK_START_FLAGS, workspaceFolder } from '@ottla/rig'
+import { adopt, findOldJava, freePorts, kafkaJars, lastLines, QUICK_START_FLAGS, workspaceFolder } from '@ottla/rig'
 
 export interface OldClusterOptions {
   readonly kafkaVersion: string
@@ -37,7 +37,7 @@ export class OldCluster {
   #output = ''
 
   static async launch(options: OldClusterOptions): Promise<OldCluster> {
-    const { java } = await findJava()
+    const java = findOldJava()
     const cluster = new OldCluster(options, java, await kafkaJars(options.kafkaVersion), await freePorts(11))
     try {
       for (const path of ['/prod', CHROOT]) await cluster.ask('shell', `create ${path}`)
