@@ -31,9 +31,6 @@ export class FollowedPartition {
   /** The timer after which `ignoredStartOffset` is checked again. */
   startCheck: Timer | undefined
   #isStopped = false
-  /** The last log start offset that is on disk, while a later one from the leader is being written. */
-  #storedStartOffset: number | undefined
-  #adoptedStartOffset = 0
 
   constructor(partition: Partition) {
     this.partition = partition
@@ -49,11 +46,6 @@ export class FollowedPartition {
     return this.partition.topicId
   }
 
-  /** The log start offset to report. The leader completes DeleteRecords by it, so it must survive a crash. */
-  get startOffset(): number {
-    return Math.min(this.log.servedStartOffset, this.#storedStartOffset ?? Number.POSITIVE_INFINITY)
-  }
-
   /** The number of committed records that this replica does not have yet. */
   get lag(): number {
     return Math.max(0, this.leaderHighWatermark - this.log.logEndOffset)
@@ -66,26 +58,11 @@ export class FollowedPartition {
     return this.#isStopped
   }
 
-  /** Adopts the offsets in a fetch response, after `sizeBytes` of it were appended. `onStored` says that `startOffset` has moved. */
-  adopt(
-    response: { readonly highWatermark: number; readonly logStartOffset: number },
-    sizeBytes = 0,
-    onStored?: (followed: FollowedPartition) => void,
-  ): void {
+  /** Adopts the offsets in a fetch response, after `sizeBytes` of it were appended. */
+  adopt(response: { readonly highWatermark: number; readonly logStartOffset: number }, sizeBytes = 0): void {
     assert(!this.#isStopped, 'a follower takes the high watermark only from its current leader')
     const isIgnored = response.logStartOffset === this.ignoredStartOffset
-    const { log } = this
-    const before = log.servedStartOffset
     this.partition.follow(isIgnored ? { ...response, logStartOffset: 0 } : response, sizeBytes)
-    const after = log.servedStartOffset
-    if (after === before) return
-    this.#storedStartOffset ??= before
-    // A failed write is logged. The start is reported nevertheless, or a full disk would block every DeleteRecords.
-    void log.checkpointLogStart().then(() => {
-      this.#storedStartOffset = after < this.#adoptedStartOffset ? after : undefined
-      onStored?.(this)
-    })
-    this.#adoptedStartOffset = after
   }
 
   end(): void {

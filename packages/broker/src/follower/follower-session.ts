@@ -125,7 +125,7 @@ export class FollowerSession {
       partitions: all.map((followed) => {
         const { log, partition, leaderEpoch } = followed
         this.#inLeaderSession.set(partitionKey(topicId, partition.partition), followed)
-        followed.reportedStartOffset = followed.startOffset
+        followed.reportedStartOffset = log.servedStartOffset
         // Offset 0 tells the leader that this replica must not count as having any record.
         const { needsCopy } = log
         followed.hasReportedDamage = needsCopy
@@ -134,7 +134,7 @@ export class FollowerSession {
           currentLeaderEpoch: leaderEpoch,
           fetchOffset: needsCopy ? 0 : log.logEndOffset,
           lastFetchedEpoch: needsCopy ? -1 : log.leaderEpoch,
-          logStartOffset: followed.startOffset,
+          logStartOffset: log.servedStartOffset,
           partitionMaxBytes: this.#partitionMaxBytes,
         }
       }),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { ConnectionError } from '@ottla/client/connection'
-import { ssdLatency, World } from '@ottla/platform/simulated'
+import { World } from '@ottla/platform/simulated'
 import { type ErrorName, errorCodes, type MessageInput, type Uuid } from '@ottla/protocol'
 import {
   type FetchRequest,
@@ -33,8 +33,6 @@ class ScriptedLeader {
   readonly answers: Answer[] = []
   /** The fetch offset and last fetched epoch of each request that listed the partition. */
   readonly asked: [offset: number, lastEpoch: number][] = []
-  /** The log start offset in the last such request. */
-  startOffset = -1
   /** ListOffsets results by special timestamp. If undefined, ListOffsets never gets a response. */
   offsets: Readonly<Record<number, number>> | undefined
   readonly #hanging: ((error: ConnectionError) => void)[] = []
@@ -57,7 +55,6 @@ class ScriptedLeader {
     await this.#world.sleep(topics.length > 0 ? 1 : 500)
     const [partition] = topics[0]?.partitions ?? []
     if (partition !== undefined) this.asked.push([partition.fetchOffset, partition.lastFetchedEpoch])
-    this.startOffset = partition?.logStartOffset ?? this.startOffset
     const answer = partition === undefined ? undefined : this.answers.shift()
     const partitions = answer === undefined ? [] : [{ partitionIndex: 0, records: null, ...answer }]
     return fetchResponse.create({ sessionId: 7, responses: [{ topicId: TOPIC, partitions }] })
@@ -168,10 +165,8 @@ it("appends the leader's records and adopts its high watermark", () =>
     fetcher.add(followed)
     await world.sleep(1_000)
     expect([log.logEndOffset, log.highWatermark, log.logStartOffset]).toEqual([4, 4, 1])
-    // The last request reports the log start offset, once it is stored.
     expect(leader.asked).toEqual([
       [3, 0],
-      [4, 1],
       [4, 1],
     ])
   }))
@@ -207,17 +202,6 @@ it('ignores the high watermark in a response with a diverging epoch (KAFKA-14704
     expect(highWatermark).toBeLessThan(1)
   }))
 
-it('confirms a deletion only when the new log start offset is stored', () =>
-  withFetcher(async ({ world, leader, log, followed, fetcher }) => {
-    world.node('broker').disk.latency = { ...ssdLatency, write: [2_000, 2_000] }
-    leader.answers.push({ highWatermark: 3, logStartOffset: 2 })
-    fetcher.add(followed)
-    await world.sleep(1_500)
-    expect([log.logStartOffset, leader.startOffset]).toEqual([2, 0])
-    await world.sleep(10_000)
-    expect(leader.startOffset).toBe(2)
-  }))
-
 it("restarts its log at the leader's log start offset, even within a batch", () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.offsets = { [-1]: 20, [-2]: 12 }
@@ -231,7 +215,6 @@ it("restarts its log at the leader's log start offset, even within a batch", () 
     expect(leader.asked).toEqual([
       [3, 0],
       [12, -1],
-      [15, 1],
       [15, 1],
     ])
     expect([log.logStartOffset, log.logEndOffset, log.highWatermark]).toEqual([12, 15, 15])

@@ -109,8 +109,6 @@ export class ReplicaFetcher {
     this.#wake?.()
   }
 
-  readonly #onStartStored = (followed: FollowedPartition) => this.#session.moved(followed)
-
   async #run(): Promise<void> {
     while (!this.#isClosed) {
       if (this.#session.isEmpty) {
@@ -265,9 +263,10 @@ export class ReplicaFetcher {
       return this.#finishWork(followed, checkAndApply())
     }
     if (data.records === null || data.records.length === 0) {
-      followed.adopt(data, 0, this.#onStartStored)
-      // This replica's own retention may have moved the log start offset, and DeleteRecords may be waiting for it.
-      if (followed.startOffset !== followed.reportedStartOffset) this.#session.moved(followed)
+      followed.adopt(data)
+      // Report the new log start offset, because a DeleteRecords request on the leader may be waiting for it. This
+      // replica's own retention may have moved it earlier.
+      if (followed.log.servedStartOffset !== followed.reportedStartOffset) this.#session.moved(followed)
       return undefined
     }
     return this.#finishWork(followed, this.#append(followed, data, data.records, memory, isPrechecked))
@@ -415,7 +414,7 @@ export class ReplicaFetcher {
     }
     this.#options.counters?.bytesIn.add(batches.length)
     if (partition.isBeingAdded) this.#options.counters?.reassignmentBytesIn.add(batches.length)
-    followed.adopt(data, batches.length, this.#onStartStored)
+    followed.adopt(data, batches.length)
     if (partition.isThrottledFollower) this.#chargeQuota(followed, data, batches.length)
   }
 
