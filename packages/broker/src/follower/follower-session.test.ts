@@ -4,7 +4,7 @@ import { FollowedPartition } from './followed-partition.ts'
 import { FollowerSession } from './follower-session.ts'
 
 function followed(topicId: string, partition = 0, logEndOffset = 0): FollowedPartition {
-  const log = { logEndOffset, leaderEpoch: 4, servedStartOffset: 0 }
+  const log = { logEndOffset, leaderEpoch: 4, servedStartOffset: 0, storedStartOffset: 0 }
   return new FollowedPartition({ topicId, partition, leaderId: 2, leaderEpoch: 5, log } as Partition)
 }
 

@@ -24,6 +24,8 @@ export class FollowerSession {
   readonly #forgotten = new Map<string, FollowedPartition>()
   /** Partitions whose data in the last response was ignored. */
   readonly #missed = new Set<string>()
+  /** Partitions with a new log start offset that the leader has not been told, because it must be stored first. */
+  readonly #storingStart = new Set<FollowedPartition>()
 
   constructor(partitionMaxBytes: number) {
     this.#partitionMaxBytes = partitionMaxBytes
@@ -33,10 +35,18 @@ export class FollowerSession {
     return this.#partitions.size === 0
   }
 
+  /** Whether the last request has left a new log start offset for a later one to report. */
+  get isStoringStart(): boolean {
+    return this.#storingStart.size > 0
+  }
+
   add(followed: FollowedPartition): void {
     const key = partitionKey(followed.topicId, followed.partition.partition)
     const before = this.#partitions.get(key)
-    if (before !== undefined) this.#changed.delete(before)
+    if (before !== undefined) {
+      this.#changed.delete(before)
+      this.#storingStart.delete(before)
+    }
     this.#partitions.set(key, followed)
     this.#changed.add(followed)
     this.#forgotten.delete(key)
@@ -48,6 +58,7 @@ export class FollowerSession {
     if (this.#partitions.get(key) !== followed) return false
     this.#partitions.delete(key)
     this.#changed.delete(followed)
+    this.#storingStart.delete(followed)
     const sent = this.#inLeaderSession.get(key)
     if (sent !== undefined) this.#forgotten.set(key, sent)
     return true
@@ -55,9 +66,12 @@ export class FollowerSession {
 
   /** Marks a partition whose offsets changed, so that the next request lists it. */
   moved(followed: FollowedPartition): void {
-    if (this.#partitions.get(partitionKey(followed.topicId, followed.partition.partition)) === followed) {
-      this.#changed.add(followed)
-    }
+    if (this.#has(followed)) this.#changed.add(followed)
+  }
+
+  /** Marks a partition whose log start offset changed, so that the first request after its checkpoint lists it. */
+  startMoved(followed: FollowedPartition): void {
+    if (this.#has(followed)) this.#storingStart.add(followed)
   }
 
   /** Builds the session fields of the next request. */
@@ -68,6 +82,9 @@ export class FollowerSession {
       this.restart()
     }
     this.#missed.clear()
+    for (const followed of this.#storingStart) {
+      if (followed.log.storedStartOffset !== followed.reportedStartOffset) this.#changed.add(followed)
+    }
     const isFull = this.#sessionEpoch === 0
     if (isFull) this.#inLeaderSession.clear()
     const topics = this.#asked(isFull ? this.#partitions.values() : this.#changed)
@@ -119,13 +136,20 @@ export class FollowerSession {
     this.#sessionEpoch = 0
   }
 
+  #has(followed: FollowedPartition): boolean {
+    return this.#partitions.get(partitionKey(followed.topicId, followed.partition.partition)) === followed
+  }
+
   #asked(partitions: Iterable<FollowedPartition>): AskedTopic[] {
     return grouped(partitions).map(([topicId, all]) => ({
       topicId,
       partitions: all.map((followed) => {
         const { log, partition, leaderEpoch } = followed
         this.#inLeaderSession.set(partitionKey(topicId, partition.partition), followed)
-        followed.reportedStartOffset = log.servedStartOffset
+        // The leader completes DeleteRecords by this offset, so it must survive a crash.
+        followed.reportedStartOffset = log.storedStartOffset
+        if (log.storedStartOffset < log.servedStartOffset) this.#storingStart.add(followed)
+        else this.#storingStart.delete(followed)
         // Offset 0 tells the leader that this replica must not count as having any record.
         const { needsCopy } = log
         followed.hasReportedDamage = needsCopy
@@ -134,7 +158,7 @@ export class FollowerSession {
           currentLeaderEpoch: leaderEpoch,
           fetchOffset: needsCopy ? 0 : log.logEndOffset,
           lastFetchedEpoch: needsCopy ? -1 : log.leaderEpoch,
-          logStartOffset: log.servedStartOffset,
+          logStartOffset: followed.reportedStartOffset,
           partitionMaxBytes: this.#partitionMaxBytes,
         }
       }),

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { ConnectionError } from '@ottla/client/connection'
-import { World } from '@ottla/platform/simulated'
+import { ssdLatency, World } from '@ottla/platform/simulated'
 import { type ErrorName, errorCodes, type MessageInput, type Uuid } from '@ottla/protocol'
 import {
   type FetchRequest,
@@ -33,6 +33,9 @@ class ScriptedLeader {
   readonly answers: Answer[] = []
   /** The fetch offset and last fetched epoch of each request that listed the partition. */
   readonly asked: [offset: number, lastEpoch: number][] = []
+  /** The log start offset in the last such request. */
+  startOffset = -1
+  fetchCount = 0
   /** ListOffsets results by special timestamp. If undefined, ListOffsets never gets a response. */
   offsets: Readonly<Record<number, number>> | undefined
   readonly #hanging: ((error: ConnectionError) => void)[] = []
@@ -51,9 +54,11 @@ class ScriptedLeader {
       api.key === fetchApi.key ? this.#fetched(request as FetchRequest) : this.#offset(request as ListOffsetsRequest),
   } as unknown as LeaderConnection
 
-  async #fetched({ topics }: FetchRequest): Promise<FetchResponse> {
-    await this.#world.sleep(topics.length > 0 ? 1 : 500)
+  async #fetched({ topics, maxWaitMs }: FetchRequest): Promise<FetchResponse> {
     const [partition] = topics[0]?.partitions ?? []
+    this.startOffset = partition?.logStartOffset ?? this.startOffset
+    this.fetchCount += 1
+    await this.#world.sleep(topics.length > 0 ? 1 : maxWaitMs)
     if (partition !== undefined) this.asked.push([partition.fetchOffset, partition.lastFetchedEpoch])
     const answer = partition === undefined ? undefined : this.answers.shift()
     const partitions = answer === undefined ? [] : [{ partitionIndex: 0, records: null, ...answer }]
@@ -165,8 +170,10 @@ it("appends the leader's records and adopts its high watermark", () =>
     fetcher.add(followed)
     await world.sleep(1_000)
     expect([log.logEndOffset, log.highWatermark, log.logStartOffset]).toEqual([4, 4, 1])
+    // The last request reports the log start offset, once it is stored.
     expect(leader.asked).toEqual([
       [3, 0],
+      [4, 1],
       [4, 1],
     ])
   }))
@@ -202,6 +209,21 @@ it('ignores the high watermark in a response with a diverging epoch (KAFKA-14704
     expect(highWatermark).toBeLessThan(1)
   }))
 
+it('confirms a deletion only when the new log start offset is stored, and replicates meanwhile', () =>
+  withFetcher(async ({ world, leader, log, followed, fetcher }) => {
+    world.node('broker').disk.latency = { ...ssdLatency, sync: [2_000, 2_000] }
+    leader.answers.push(
+      { highWatermark: 3, logStartOffset: 2, records: batch(3, 1) },
+      { highWatermark: 4, logStartOffset: 2, records: batch(4, 1) },
+    )
+    fetcher.add(followed)
+    await world.sleep(1_500)
+    expect([log.logStartOffset, log.logEndOffset, leader.startOffset]).toEqual([2, 5, 0])
+    expect(leader.fetchCount).toBeLessThan(20)
+    await world.sleep(10_000)
+    expect(leader.startOffset).toBe(2)
+  }))
+
 it("restarts its log at the leader's log start offset, even within a batch", () =>
   withFetcher(async ({ world, leader, log, followed, fetcher }) => {
     leader.offsets = { [-1]: 20, [-2]: 12 }
@@ -215,6 +237,7 @@ it("restarts its log at the leader's log start offset, even within a batch", () 
     expect(leader.asked).toEqual([
       [3, 0],
       [12, -1],
+      [15, 1],
       [15, 1],
     ])
     expect([log.logStartOffset, log.logEndOffset, log.highWatermark]).toEqual([12, 15, 15])

@@ -55,6 +55,8 @@ export class ReplicaFetcher {
   #connection: LeaderConnection | undefined
   #partitionCount = 0
   #isClosed = false
+  /** The time of the first request in a row that could not report a new log start offset yet. */
+  #storingStartSinceMs: number | undefined
   /** Wakes the fetch loop from its backoff or idle wait. */
   #wake: (() => void) | undefined
 
@@ -170,7 +172,7 @@ export class ReplicaFetcher {
       fetchApi,
       {
         replicaState: { replicaId: config.nodeId, replicaEpoch: brokerEpoch() },
-        maxWaitMs: config.replicaFetchWaitMaxMs,
+        maxWaitMs: this.#chooseWaitMs(),
         minBytes: config.replicaFetchMinBytes,
         maxBytes: config.replicaFetchResponseMaxBytes,
         ...asked,
@@ -186,6 +188,21 @@ export class ReplicaFetcher {
     }
     this.#session.answered(response.sessionId)
     await this.#applyResponse(response, connection.isPrechecked?.(response) === true)
+  }
+
+  /**
+   * A new log start offset is reported after its checkpoint, which must neither delay replication nor be followed by a
+   * whole wait on the leader. So a fetch waits only about as long as the checkpoint has taken so far.
+   */
+  #chooseWaitMs(): number {
+    const { clock, config } = this.#options
+    if (!this.#session.isStoringStart) {
+      this.#storingStartSinceMs = undefined
+      return config.replicaFetchWaitMaxMs
+    }
+    this.#storingStartSinceMs ??= clock.monotonicMs()
+    const elapsedMs = Math.round(clock.monotonicMs() - this.#storingStartSinceMs)
+    return Math.min(STORING_START_WAIT_MS + elapsedMs, config.replicaFetchWaitMaxMs)
   }
 
   async #connected(): Promise<LeaderConnection> {
@@ -266,7 +283,7 @@ export class ReplicaFetcher {
       followed.adopt(data)
       // Report the new log start offset, because a DeleteRecords request on the leader may be waiting for it. This
       // replica's own retention may have moved it earlier.
-      if (followed.log.servedStartOffset !== followed.reportedStartOffset) this.#session.moved(followed)
+      if (followed.log.servedStartOffset !== followed.reportedStartOffset) this.#session.startMoved(followed)
       return undefined
     }
     return this.#finishWork(followed, this.#append(followed, data, data.records, memory, isPrechecked))
@@ -599,6 +616,7 @@ const TRANSIENT_ERRORS: readonly ErrorName[] = [
 const ELR_WAIT_MS = 60_000
 const SLOW_WORK_MS = 2_000
 const TRANSIENT_RETRY_MS = 20
+const STORING_START_WAIT_MS = 5
 const START_CHECK_MS = 1_000
 const QUOTA_CHECK_MS = 1_000
 const WARNING_INTERVAL_MS = 60_000

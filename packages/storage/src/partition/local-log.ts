@@ -63,6 +63,8 @@ export class LocalLog {
    */
   copiedEndOffset: (() => number) | undefined
   readonly #changes = new Mutex()
+  /** The served start offset before each move whose checkpoint is still being written, oldest first. */
+  readonly #startsBeforeMoves: number[] = []
 
   protected constructor(environment: LogEnvironment, options: OpenLogOptions, state: LogState) {
     this.topic = options.topic
@@ -115,6 +117,11 @@ export class LocalLog {
   /** The log start offset to report to clients. It includes the remote records only if this broker can read them. */
   get servedStartOffset(): number {
     return this.state.servedStartOffset
+  }
+
+  /** Like `servedStartOffset`, but it follows `incrementLogStartOffset` only once the checkpoint's write has ended. */
+  get storedStartOffset(): number {
+    return Math.min(this.servedStartOffset, this.#startsBeforeMoves[0] ?? Number.POSITIVE_INFINITY)
   }
 
   /** The offset after the last record whose write has completed. */
@@ -357,8 +364,10 @@ export class LocalLog {
     const state = this.state
     if (offset > state.highWatermark) return false
     if (offset <= state.retainedStartOffset) return true
+    this.#startsBeforeMoves.push(state.servedStartOffset)
     state.moveStart(offset)
-    void this.environment.onLogStartMoved(state.directory)
+    // A failed write is logged, and counts too. Otherwise a full disk would block the DeleteRecords that frees it.
+    void this.environment.onLogStartMoved(state.directory).then(() => this.#startsBeforeMoves.shift())
     return true
   }
 
