@@ -506,6 +506,19 @@ describe('logs', () => {
       expect(await create(manager, 0)).toBe(manager.get(testTopicId, 0))
     }))
 
+  test('that open later lower a recovery point beyond their end before any append', () =>
+    inWorld(async (node) => {
+      const first = await started(node)
+      const { directory } = await create(first, 0)
+      await first.shutdown({ brokerEpoch: 1 })
+      await replaceFile(node.platform.disk, directory, 'recovery-point-offset-checkpoint', '0\n1\nt 0 1000\n')
+      const stop = node.disk.faults.add({ operations: ['open', 'read'], path: /\/t-0/, kind: 'too-many-files' })
+      const manager = await started(node)
+      stop()
+      await create(manager, 0)
+      expect(textOf(node, `${directory}/recovery-point-offset-checkpoint`)).toBe('0\n1\nt 0 0\n')
+    }))
+
   test.each(['index', 'timeindex'])('do not trust a corrupt %s', (kind) =>
     inWorld(async (node, world) => {
       const directories = ['/a']

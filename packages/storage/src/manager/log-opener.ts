@@ -133,6 +133,8 @@ export class LogOpener {
       else if (topicId !== identity.topicId) throw new StorageError('corrupt', `${path} belongs to topic id ${topicId}`)
       const log = await this.open(directory, identity)
       this.#rejected.delete(path)
+      // The checkpoint of the start had to keep this log's entry unchecked, or had none.
+      await this.#background.run(directory, directory.recoveryPoints.write())
       return log
     } catch (error) {
       throw storageErrorOf(error, `open ${path}`)
