@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { cacheFolder, findJava, kafkaJars, lastLines, QUICK_START_FLAGS, runProgram, workspaceFolder } from '@ottla/rig'
+import { findJava, kafkaJars, QUICK_START_FLAGS, runProgram, workspaceFolder } from '@ottla/rig'
+import { bringWithNpm } from './brought-clients.ts'
 import { ConsoleTools } from './console-tools.ts'
 import { DriverClient } from './driver-client.ts'
 import { type ForeignClient, NotHere } from './foreign-client.ts'
@@ -50,31 +51,16 @@ const PLATFORMATIC = '@platformatic/kafka@2.15.0'
 let platformaticFolder: Promise<string> | undefined
 
 async function startPlatformatic(): Promise<ForeignClient> {
-  platformaticFolder ??= bringPlatformatic()
-  const folder = await platformaticFolder
+  platformaticFolder ??= bringWithNpm([PLATFORMATIC], (line) => process.stderr.write(`${line}\n`))
+  const folder = await platformaticFolder.catch((cause: Error) => {
+    throw new NotHere(`${PLATFORMATIC} could not be installed: ${cause.message}`, { cause })
+  })
   return DriverClient.start({
     name: 'platformatic',
     file: process.execPath,
     args: [driver('platformatic.mjs')],
     env: { OTTLA_PLATFORMATIC: folder },
   })
-}
-
-/** Installs @platformatic/kafka into a cache folder, once. */
-async function bringPlatformatic(): Promise<string> {
-  const folder = cacheFolder('clients', PLATFORMATIC.replaceAll(/[@/]+/g, '-'))
-  if (existsSync(join(folder, 'done'))) return folder
-  process.stderr.write(`Bringing ${PLATFORMATIC} with npm into ${folder} (once)\n`)
-  const quiet = ['--no-audit', '--no-fund', '--loglevel=error']
-  const npm = await runProgram('npm', ['install', '--prefix', folder, ...quiet, PLATFORMATIC], {
-    cwd: folder,
-    timeoutMs: 300_000,
-  }).catch((cause) => {
-    throw new NotHere('npm could not be run to bring @platformatic/kafka', { cause })
-  })
-  if (npm.code !== 0) throw new NotHere(`npm could not bring @platformatic/kafka: ${lastLines(npm.stderr, 3)}`)
-  await runProgram('touch', [join(folder, 'done')])
-  return folder
 }
 
 async function startJava(version: string): Promise<ForeignClient> {

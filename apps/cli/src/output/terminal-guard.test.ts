@@ -35,7 +35,7 @@ it('escapes whatever any command writes to a terminal', async () => {
   const commands = leavesOf(program())
   expect(commands.length).toBeGreaterThan(100)
   for (const command of commands) {
-    // A write stands in for the action, because many commands would start servers.
+    // A write replaces the action, because many commands would start servers.
     const args = pathOf(command)
     const shown = await onTerminal(() => runProgram(args, async () => void process.stdout.write(HOSTILE)))
     expect(shown, args.join(' ')).toContain('title')

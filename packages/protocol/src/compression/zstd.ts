@@ -1,6 +1,6 @@
 import * as zlib from 'node:zlib'
 import { joinBytes, NO_BYTES } from '../bytes-input.ts'
-import { requireLibrary, withFallback } from '../native-library.ts'
+import { requireNative } from '../native-library.ts'
 import {
   type Codec,
   type CompressOptions,
@@ -71,7 +71,7 @@ function decompressLarge(bytes: Uint8Array, bounds: ZstdBounds, options: Decompr
     return decompressByNode(bytes.subarray(start, end), options.limitBytes, most)
   }
   const library = bounds.most <= options.limitBytes ? loadNative() : undefined
-  if (library === undefined) return decompressFrames(bytes, bounds, options)
+  if (library?.decompress === undefined) return decompressFrames(bytes, bounds, options)
   return library.decompress(bytes).catch((error: Error) => {
     throw new DecompressionError('corrupt', 'zstd', error.message, { cause: error })
   })
@@ -105,17 +105,12 @@ const SYNC_BYTES_MAX = 16 * 1024
 const SYNC_OUTPUT_BYTES_MAX = 256 * 1024
 
 interface NativeZstd {
-  decompress(bytes: Uint8Array): Promise<Uint8Array>
+  decompress?(bytes: Uint8Array): Promise<Uint8Array>
 }
 
-let native: { readonly library: NativeZstd | undefined } | undefined
-
-/** Returns undefined if the library has no build for this platform, or is not installed beside a bundle. */
-function loadNative(): NativeZstd | undefined {
-  native ??= {
-    library: withFallback(() => requireLibrary<NativeZstd | undefined>('@mongodb-js/zstd/bindings.js'), undefined),
-  }
-  return native.library
+/** Has no `decompress` if the library has no build for this platform, or is not installed beside a bundle. */
+function loadNative(): NativeZstd {
+  return requireNative<NativeZstd>('@mongodb-js/zstd/bindings.js', () => ({}))
 }
 
 function boundWithin(bytes: Uint8Array, { limitBytes }: DecompressOptions): ZstdBounds {
