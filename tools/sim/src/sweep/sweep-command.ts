@@ -10,6 +10,7 @@ import { WorkerProcess } from './worker-process.ts'
 
 interface SweepFlags {
   readonly for?: number
+  readonly cpu?: number
   readonly count?: number
   readonly from: number
   readonly jobs: number
@@ -39,6 +40,7 @@ export function sweepCommand(onDone: (exitCode: number) => void): Command {
     .description('run seeds of several workloads on all cores, and report the ranges and failures')
     .addArgument(new Argument('[workloads...]', 'the workloads to run (default: all)').choices(names))
     .option('--for <duration>', 'stop after this time, such as 90s, 30m or 8h; Ctrl-C also stops', parseDuration)
+    .option('--cpu <duration>', 'stop after this much CPU time, however busy the machine is', parseDuration)
     .option('--count <n>', 'stop after this many seeds of each workload', parseInteger(1))
     .option('--from <seed>', 'the first seed of each workload', parseInteger(0), Date.now() % 1_000_000_000)
     .option('--jobs <n>', 'the number of worker processes', parseInteger(1), availableCores())
@@ -73,6 +75,7 @@ async function runSweep(names: readonly string[], flags: SweepFlags): Promise<nu
       workloads: names,
       firstSeed: flags.from,
       countMax: flags.count ?? Number.POSITIVE_INFINITY,
+      cpuMsMax: flags.cpu ?? Number.POSITIVE_INFINITY,
       runners,
       isStopped: () => performance.now() >= endMs,
       onResult: ({ workload, count, cpuMs, failedSeeds }, seed, { failure, counts = {} }) => {

@@ -5,7 +5,7 @@ import { type SeedRunner, type SweepOptions, sweep } from './sweep.ts'
 const CPU_MS: Readonly<Record<string, number>> = { fast: 1, slow: 10 }
 
 /** Runs a sweep with three fake runners, in which seed 102 of the workload `slow` fails. */
-async function runSweep(countMax: number, isStopped: (startedCount: number) => boolean) {
+async function runSweep(countMax: number, isStopped: (startedCount: number) => boolean, cpuMsMax = Infinity) {
   const started: string[] = []
   const runner: SeedRunner = {
     run: async (workload, seed) => {
@@ -18,6 +18,7 @@ async function runSweep(countMax: number, isStopped: (startedCount: number) => b
     workloads: ['fast', 'slow'],
     firstSeed: 100,
     countMax,
+    cpuMsMax,
     runners: [runner, runner, runner],
     isStopped: () => isStopped(started.length),
     onResult: () => undefined,
@@ -40,4 +41,11 @@ it('shares CPU time evenly, and counts the seeds that were running when it was s
   const { results } = await runSweep(Number.POSITIVE_INFINITY, (startedCount) => startedCount >= 1_100)
   expect(results.reduce((sum, { count }) => sum + count, 0)).toBe(1_100)
   for (const { cpuMs } of results) expect(Math.abs(cpuMs - 1_000)).toBeLessThanOrEqual(30)
+})
+
+it('stops when the seeds have taken their CPU time', async () => {
+  const { results } = await runSweep(1_000, () => false, 200)
+  const cpuMs = results.reduce((sum, progress) => sum + progress.cpuMs, 0)
+  expect(cpuMs).toBeGreaterThanOrEqual(200)
+  expect(cpuMs).toBeLessThanOrEqual(230)
 })

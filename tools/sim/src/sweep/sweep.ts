@@ -30,6 +30,8 @@ export interface SweepOptions {
   readonly firstSeed: number
   /** The maximum number of seeds per workload. */
   readonly countMax: number
+  /** No further seed starts once the finished ones have taken this much CPU time. */
+  readonly cpuMsMax: number
   readonly runners: readonly SeedRunner[]
   /** No further seed starts once this returns true. Running seeds finish, so that the ranges have no gaps. */
   readonly isStopped: () => boolean
@@ -38,13 +40,14 @@ export interface SweepOptions {
 
 /** Runs seeds on all runners, and gives each workload the same share of CPU time. */
 export async function sweep(options: SweepOptions): Promise<WorkloadProgress[]> {
-  const { firstSeed, countMax, isStopped, onResult } = options
+  const { firstSeed, countMax, cpuMsMax, isStopped, onResult } = options
   const queues = options.workloads.map((workload) => {
     const progress: WorkloadProgress = { workload, count: 0, cpuMs: 0, failedSeeds: [] }
     return { progress, startedCount: 0 }
   })
+  let cpuMs = 0
   const work = async (runner: SeedRunner) => {
-    while (!isStopped()) {
+    while (!isStopped() && cpuMs < cpuMsMax) {
       const [queue] = queues
         .filter(({ startedCount }) => startedCount < countMax)
         .sort((left, right) => left.progress.cpuMs - right.progress.cpuMs || left.startedCount - right.startedCount)
@@ -55,6 +58,7 @@ export async function sweep(options: SweepOptions): Promise<WorkloadProgress[]> 
       const result = await runner.run(progress.workload, seed)
       progress.count += 1
       progress.cpuMs += result.cpuMs
+      cpuMs += result.cpuMs
       if (result.failure !== undefined) progress.failedSeeds.push(seed)
       onResult(progress, seed, result)
     }
