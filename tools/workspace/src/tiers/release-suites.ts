@@ -12,8 +12,10 @@ export interface ReleaseSuite {
    * `$REUSE`. `code` stands for all files outside `docs/`, and is for programs that cannot run with a trace.
    */
   readonly inputs?: 'own' | 'code'
-  /** Suites with the same lock never run at once. */
+  /** The steps of suites with the same lock never run at once. */
   readonly lock?: string
+  /** Runs on the CPU time that the other suites leave. No result of such a suite may depend on its speed. */
+  readonly isBackground?: true
   /** A rough time, by which the suite starts early on a machine that has not measured it yet. */
   readonly minutes?: number
 }
@@ -66,8 +68,12 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     ],
     ...NESTED,
   })),
-  // One worker leaves a core to the suites that mostly wait.
-  { name: 'sweep', steps: sim('sweep --for 40m --jobs 1 --from "$SEED"'), minutes: 40 },
+  {
+    name: 'sweep',
+    // It has several steps, so that an interruption loses only one.
+    steps: [1, 2, 3, 4].flatMap((part) => sim(`sweep --cpu 10m --jobs 1 --from "${part}$SEED"`)),
+    isBackground: true,
+  },
   { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$SEED"'), minutes: 15 },
   { name: 'disks', steps: endToEnd('full-disk', 'lost-disk', 'rot') },
   { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos') },

@@ -78,6 +78,23 @@ it('starts the longest suite first', async () => {
   expect(await createClone().run({ suites })).toMatchObject({ order: 'cba' })
 })
 
+it.runIf(process.platform === 'linux')(
+  'runs a background suite at the lowest priority, beside the others',
+  async () => {
+    const { run, read } = createClone()
+    const suites = [
+      { name: 'first', steps: ['mkfifo .git/gate; touch .git/open; cat .git/gate'], minutes: 9 },
+      {
+        name: 'sweep',
+        steps: ['nice >.git/priority; until test -e .git/open; do :; done; echo >.git/gate'],
+        isBackground: true as const,
+      },
+    ]
+    expect(await run({ suites })).toMatchObject({ code: 0 })
+    expect(read('priority')).toBe('19\n')
+  },
+)
+
 it('always runs a step that it cannot trace, and another run of the runner', async () => {
   const { run } = createClone()
   const suites = [

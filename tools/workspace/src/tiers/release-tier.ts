@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { runStep } from './release-step.ts'
 import type { ReleaseSuite } from './release-suites.ts'
 import { formatSummary, Results } from './results.ts'
-import type { ResultStore } from './reuse/result-store.ts'
+import type { ResultStore, Step } from './reuse/result-store.ts'
 import { Trace } from './reuse/trace.ts'
 import { Scheduler } from './scheduler.ts'
 
@@ -23,8 +23,19 @@ export interface ReleaseRun {
   readonly print: (line: string) => void
 }
 
+interface Times {
+  seconds: number
+  cpuSeconds: number
+}
+
+interface SuiteRun extends Times {
+  readonly suite: ReleaseSuite
+  readonly results: Results
+}
+
 /** This only catches a hang, so it allows for a busy machine. */
 const STEP_TIMEOUT_MS = 90 * 60_000
+const BACKGROUND_TIMEOUT_MS = 6 * 3_600_000
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** The estimate for a step that has never run on this machine, unless its suite has one. */
 const USUAL_STEP_SECONDS = 120
@@ -49,34 +60,32 @@ export async function runReleaseTier(run: ReleaseRun): Promise<number> {
   const interruption = new AbortController()
   const interrupt = (signal: NodeJS.Signals) => interruption.abort(signal)
   for (const signal of SIGNALS) process.on(signal, interrupt)
-  // A step starts several servers, which need a while before their load shows. Most steps use a third of a core.
+  // A step starts several servers, which need a while before their load shows. Steps must not compete for the cores: most
+  // produce and poll at a fixed rate, so one that is slowed down also needs more CPU time.
   const cores = availableParallelism()
-  const scheduler = new Scheduler({
-    min: Math.max(2, Math.ceil(cores / 2)),
-    max: 2 * cores + 1,
-    periodMs: 15_000,
-    idleCores: 0.3,
-  })
+  const scheduler = new Scheduler({ min: Math.ceil(cores / 2), max: 2 * cores + 1, periodMs: 15_000, idleCores: 0.5 })
 
   const results = new Results()
   const summary: string[] = []
-  const runSuite = async (suite: ReleaseSuite) => {
-    const [startedMs, ofSuite] = [performance.now(), new Results()]
-    for (const command of suite.steps) {
-      if (!interruption.signal.aborted) await runOrReuse(run, suite, command, ofSuite, interruption.signal)
-    }
-    results.add(ofSuite)
-    const minutes = ((performance.now() - startedMs) / 60_000).toFixed(1)
-    summary.push(`${ofSuite.failures.length > 0 ? 'FAILED' : 'ok'}  ${suite.name} (${minutes} min)`)
-  }
   const secondsOf = ({ steps, minutes }: ReleaseSuite) => {
     const estimate = minutes === undefined ? USUAL_STEP_SECONDS : (minutes * 60) / steps.length
     return steps.reduce((sum, name) => sum + (store.readSeconds({ name, variant: '' }) ?? estimate), 0)
   }
+  const runSuite = async (suite: ReleaseSuite) => {
+    const ofSuite: SuiteRun = { suite, results: new Results(), seconds: 0, cpuSeconds: 0 }
+    const turn = { lock: suite.lock, priority: secondsOf(suite) }
+    for (const command of suite.steps) {
+      if (reusePass(run, ofSuite, command)) continue
+      const work = () => runAndStore(run, ofSuite, command, interruption.signal)
+      await (suite.isBackground ? work() : scheduler.run(work, turn))
+    }
+    results.add(ofSuite.results)
+    summary.push(`${ofSuite.results.failures.length > 0 ? 'FAILED' : 'ok'}  ${suite.name} (${formatTimes(ofSuite)})`)
+  }
   const running: Promise<void>[] = []
   for (const suite of run.suites.toSorted((one, other) => secondsOf(other) - secondsOf(one))) {
     if (suite.needs === undefined || run[suite.needs] !== undefined) {
-      running.push(scheduler.run(() => runSuite(suite), suite.lock))
+      running.push(runSuite(suite))
     } else {
       summary.push(`not run  ${suite.name}: no --${suite.needs} was given`)
       results.skips.push(...suite.steps)
@@ -98,26 +107,29 @@ export async function runReleaseTier(run: ReleaseRun): Promise<number> {
   return run.failedSteps.length + results.failures.length > 0 ? 1 : 0
 }
 
-async function runOrReuse(
-  run: ReleaseRun,
-  suite: ReleaseSuite,
-  command: string,
-  results: Results,
-  signal: AbortSignal,
-) {
-  const { root, store, print } = run
-  const title = `${suite.name}: ${command}`
-  const input = suite.needs === undefined ? '' : run[suite.needs]!
-  const step = { name: command, variant: input }
-  // With a new seed, a step that has failed would most likely pass without a fix.
-  const failedSeed = run.reuses ? store.readFailedSeed(step) : undefined
-  const pass = run.reuses && suite.inputs !== 'own' && failedSeed === undefined ? store.find(step) : undefined
-  if (pass !== undefined) {
-    results.reused++
-    return print(`reused  ${title}${pass.seeds?.length ? ` (${pass.seeds.join('; ')})` : ''}`)
-  }
+function findStep(run: ReleaseRun, { needs }: ReleaseSuite, command: string): Step {
+  return { name: command, variant: needs === undefined ? '' : run[needs]! }
+}
 
-  const seed = failedSeed ?? String(randomInt(1_000_000_000))
+/** Counts the step as reused if it has passed with the same inputs, and returns whether it has. */
+function reusePass(run: ReleaseRun, { suite, results }: SuiteRun, command: string): boolean {
+  const step = findStep(run, suite, command)
+  const mayReuse = run.reuses && suite.inputs !== 'own' && run.store.readFailedSeed(step) === undefined
+  const pass = mayReuse ? run.store.find(step) : undefined
+  if (pass === undefined) return false
+  results.reused++
+  run.print(`reused  ${suite.name}: ${command}${pass.seeds?.length ? ` (${pass.seeds.join('; ')})` : ''}`)
+  return true
+}
+
+async function runAndStore(run: ReleaseRun, ofSuite: SuiteRun, command: string, signal: AbortSignal) {
+  if (signal.aborted) return
+  const { root, store, print } = run
+  const { suite, results } = ofSuite
+  const title = `${suite.name}: ${command}`
+  const step = findStep(run, suite, command)
+  // With a new seed, a step that has failed would most likely pass without a fix.
+  const seed = (run.reuses ? store.readFailedSeed(step) : undefined) ?? String(randomInt(1_000_000_000))
   const seeds = command.includes('SEED') ? [`SEED=${seed}`] : []
   const logs = join(root, 'node_modules/.cache/ottla/release-logs')
   const log = join(logs, `${suite.name}-${suite.steps.indexOf(command) + 1}.log`)
@@ -128,12 +140,13 @@ async function runOrReuse(
   const showsOutput = run.suites.length === 1
   const trace = suite.inputs === undefined && store.obstacle === undefined ? new Trace(root) : undefined
   const REUSE = run.reuses ? '--continue' : '--all'
-  const env = { ...process.env, INPUT: input, SEED: seed, REUSE, INIT_CWD: root, OTTLA_TEST_ALL: '' }
+  const env = { ...process.env, INPUT: step.variant, SEED: seed, REUSE, INIT_CWD: root, OTTLA_TEST_ALL: '' }
   const startedMs = performance.now()
-  const failure = await runStep(command, {
+  const { failure, cpuSeconds } = await runStep(command, {
     cwd: root,
     env: trace?.addTo(env) ?? env,
-    timeoutMs: run.timeoutMs ?? STEP_TIMEOUT_MS,
+    timeoutMs: run.timeoutMs ?? (suite.isBackground ? BACKGROUND_TIMEOUT_MS : STEP_TIMEOUT_MS),
+    isBackground: suite.isBackground === true,
     signal,
     onOutput(chunk) {
       appendFileSync(log, chunk)
@@ -144,7 +157,10 @@ async function runOrReuse(
   trace?.remove()
   if (signal.aborted) return
 
-  store.writeSeconds({ name: command, variant: '' }, (performance.now() - startedMs) / 1000)
+  const seconds = (performance.now() - startedMs) / 1000
+  store.writeSeconds({ name: command, variant: '' }, seconds)
+  ofSuite.seconds += seconds
+  ofSuite.cpuSeconds += cpuSeconds
   const lines = readFileSync(log, 'utf8').trimEnd().split('\n')
   const retries = lines.filter((line) => line.startsWith('retried: ')).map((line) => line.slice('retried: '.length))
   results.retries.push(...retries)
@@ -157,7 +173,7 @@ async function runOrReuse(
       [...(showsOutput ? [] : lines.slice(-LINES_SHOWN)), `FAILED  ${title} (${failure}); see ${log}`].join('\n'),
     )
   }
-  print(`ok  ${title}`)
+  print(`ok  ${title} (${formatTimes({ seconds, cpuSeconds })})`)
   results.passed++
   if (suite.inputs === 'own' || retries.length > 0) return
   // A trace without a file of the workspace is that of a program which it cannot see into.
@@ -170,4 +186,8 @@ async function runOrReuse(
     seeds: seeds.length > 0 ? seeds : printedSeeds,
   })
   store.flush()
+}
+
+function formatTimes({ seconds, cpuSeconds }: Times): string {
+  return `${(seconds / 60).toFixed(1)} min, ${(cpuSeconds / 60).toFixed(1)} CPU min`
 }

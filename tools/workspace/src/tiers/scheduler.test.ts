@@ -9,7 +9,9 @@ function start(jobs: string[], limits: { min: number; max: number }) {
   const scheduler = new Scheduler({ ...limits, periodMs: 1000, idleCores: 1 }, () => state.hasRoom)
   for (const job of jobs) {
     const work = () => new Promise<void>((resolve) => state.running.set(job, resolve))
-    void scheduler.run(work, job.split(':')[1]).then(() => state.running.delete(job))
+    void scheduler
+      .run(work, { lock: job.split(':')[1], priority: job.endsWith('!') ? 1 : 0 })
+      .then(() => state.running.delete(job))
   }
   const after = async (periods: number) => {
     await vi.advanceTimersByTimeAsync(periods * 1000)
@@ -34,4 +36,10 @@ it('lets other jobs pass one whose lock is held', async () => {
   expect(await after(1)).toEqual(['a:x', 'c'])
   state.running.get('a:x')!()
   expect(await after(0)).toEqual(['c', 'b:x'])
+})
+
+it('starts a waiting job with a higher priority first', async () => {
+  const { state, after } = start(['a', 'b', 'c!', 'd!'], { min: 1, max: 4 })
+  state.hasRoom = true
+  expect(await after(3)).toEqual(['a', 'c!', 'd!', 'b'])
 })

@@ -10,8 +10,15 @@ export interface Limits {
   readonly idleCores: number
 }
 
-interface Job {
-  readonly lock: string | undefined
+export interface JobOptions {
+  /** Jobs with the same lock never run at once. */
+  readonly lock?: string | undefined
+  /** A job with a higher priority starts first. The default is 0. */
+  readonly priority?: number
+}
+
+interface Job extends JobOptions {
+  readonly priority: number
   start(): void
 }
 
@@ -19,8 +26,8 @@ interface Job {
 const FREE_BYTES_MIN = 3 * 2 ** 30
 
 /**
- * Starts jobs in the order of their arrival. While the running jobs mostly wait, and so leave a core idle, it starts further
- * ones. It measures the load, so no list has to say which jobs wait.
+ * Starts jobs by priority, and then in the order of their arrival. While the running jobs mostly wait, and so leave a core idle,
+ * it starts further ones. It measures the load, so no list has to say which jobs wait.
  */
 export class Scheduler {
   readonly #limits: Limits
@@ -36,18 +43,19 @@ export class Scheduler {
     }, limits.periodMs)
   }
 
-  /** Runs the work when its turn has come. Jobs with the same lock never run at once. */
-  async run<T>(work: () => Promise<T>, lock?: string): Promise<T> {
+  /** Runs the work when its turn has come. */
+  async run<T>(work: () => Promise<T>, { lock, priority = 0 }: JobOptions = {}): Promise<T> {
     const job = await new Promise<Job>((resolve) => {
-      const queued: Job = { lock, start: () => resolve(queued) }
-      this.#waiting.push(queued)
+      const queued: Job = { lock, priority, start: () => resolve(queued) }
+      this.#waiting.splice(this.#waiting.findLastIndex((other) => other.priority >= priority) + 1, 0, queued)
       this.#fill()
     })
     try {
       return await work()
     } finally {
       this.#running.delete(job)
-      this.#fill()
+      // The caller may have a further job, which must not lose its turn to one with a lower priority.
+      setImmediate(() => this.#fill())
     }
   }
 
@@ -70,8 +78,12 @@ export class Scheduler {
   }
 }
 
+/** Work at a low priority gives way to a job, so its time counts as idle. */
 function watchLoad(idleCores: number): () => boolean {
-  const measure = () => ({ atMs: performance.now(), idleMs: cpus().reduce((sum, { times }) => sum + times.idle, 0) })
+  const measure = () => ({
+    atMs: performance.now(),
+    idleMs: cpus().reduce((sum, { times }) => sum + times.idle + times.nice, 0),
+  })
   let last = measure()
   return () => {
     const before = last
