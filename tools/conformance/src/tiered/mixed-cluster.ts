@@ -89,15 +89,28 @@ export async function judgeMixedTiering(layout: Layout, onStep: OnStep): Promise
     onStep(layout, 'Kafka deletes the segments of both', [])
   } catch (error) {
     const outputs = cluster.nodes.map(({ name, output }) => `${name}:\n${output}`)
-    // Only the objects and the remote log metadata show which broker has deleted a segment.
-    const kept = mkdtempSync(join(tmpdir(), 'ottla-failed-tiering-'))
-    for (const folder of [store, ...cluster.nodes.map((node) => node.folder)])
-      cpSync(folder, join(kept, basename(folder)), { recursive: true })
-    throw new Error(`${error}\n${outputs.join('\n')}\nThe store and the logs are in ${kept}`, { cause: error })
+    const evidence = await keepEvidence(cluster, store).then(
+      (kept) => `The store and the logs are in ${kept}`,
+      (copyError: unknown) => `Cannot keep the store and the logs: ${copyError}`,
+    )
+    throw new Error([error, ...outputs, evidence].join('\n'), { cause: error })
   } finally {
     await cluster.dispose()
     rmSync(store, { recursive: true, force: true })
   }
+}
+
+/**
+ * Copies the store and the nodes' folders to a new directory, and returns its path. Only the objects and the remote log
+ * metadata show which broker has deleted a segment.
+ */
+async function keepEvidence({ nodes }: BrokerCluster, store: string): Promise<string> {
+  // A running broker deletes files during the copy, and a graceful shutdown would change the state of the failure.
+  await Promise.all(nodes.map((node) => node.kill()))
+  const kept = mkdtempSync(join(tmpdir(), 'ottla-failed-tiering-'))
+  for (const folder of [store, ...nodes.map((node) => node.folder)])
+    cpSync(folder, join(kept, basename(folder)), { recursive: true })
+  return kept
 }
 
 function settingsFor(layout: Layout, store: string): Record<string, string> {
