@@ -137,6 +137,9 @@ function settingsFor(layout: Layout, store: string): Record<string, string> {
     'remote.log.manager.task.interval.ms': '500',
     'remote.fetch.max.wait.ms': '30000',
     'log.retention.check.interval.ms': '500',
+    // A Kafka follower appends a whole response to one segment, and fails if the index fills up meanwhile. A response
+    // within the index interval adds at most one entry.
+    'replica.fetch.max.bytes': TOPIC_SETTINGS['index.interval.bytes'],
     'transaction.state.log.replication.factor': '1',
     'transaction.state.log.min.isr': '1',
     'offsets.topic.replication.factor': '1',
