@@ -46,17 +46,7 @@ export async function judgeMixedTiering(layout: Layout, onStep: OnStep): Promise
       await act()
       onStep(layout, name, await compareRecords(client, committed))
     }
-    const assign = async (replicas: number[]) => {
-      const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }]
-      await client.send(alterPartitionReassignmentsApi, { topics, timeoutMs: 30_000 })
-      await until(`the replicas are ${replicas}`, async () =>
-        (await cluster.partitions()).flatMap((found) =>
-          found.topic === TOPIC && `${found.replicas}` !== `${replicas}` ? [`${found.replicas}`] : [],
-        ),
-      )
-      await cluster.settle()
-      client.metadata.forget(TOPIC)
-    }
+    const assign = (replicas: number[]) => reassign(cluster, replicas)
     await createTopic(client)
     await step('Ottla tiers a topic', () => writeAndTier(client, committed))
     await step("Kafka starts a replica from Ottla's segments and serves them", () => assign([2, 1]))
@@ -153,6 +143,28 @@ async function createTopic(client: Client): Promise<void> {
   const { errorCode, errorMessage } = (await client.send(createTopicsApi, { topics, timeoutMs: 30_000 })).topics[0]!
   const error = KafkaError.fromCode(errorCode, errorMessage ?? undefined)
   if (error !== undefined) throw error
+}
+
+/**
+ * Moves the partition to `replicas`, and waits until the first of them leads it.
+ *
+ * Kafka must not lead when its replica is removed. It renames the partition's directory before it cancels a running copy.
+ * `LocalTieredStorage` skips files that are gone, so Kafka can record a finished copy that has no records.
+ */
+async function reassign(cluster: BrokerCluster, replicas: number[]): Promise<void> {
+  const client = await cluster.client()
+  const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }]
+  await client.send(alterPartitionReassignmentsApi, { topics, timeoutMs: 30_000 })
+  await until(`broker ${replicas[0]} leads the replicas ${replicas}`, async () => {
+    await cluster.settle()
+    // A broker with older metadata describes the previous replicas as settled, so one response must show the whole result.
+    const found = (await cluster.partitions()).find(({ topic }) => topic === TOPIC)
+    if (found === undefined) return [`${TOPIC} is not listed`]
+    const isDone =
+      `${found.replicas}` === `${replicas}` && found.isr.length === replicas.length && found.leader === replicas[0]
+    return isDone ? [] : [`broker ${found.leader} leads ${found.replicas}, with ${found.isr} in sync`]
+  })
+  client.metadata.forget(TOPIC)
 }
 
 /** Writes transactions that span segments, aborts every second one, and waits until most are only in the store. */
