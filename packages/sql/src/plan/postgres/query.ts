@@ -26,7 +26,14 @@ import { type RowLimits, type TranslatedSelect, translateSelect } from './select
 import { labelOf, type SourceTables } from './source-tables.ts'
 import { SubqueryJoins, toArrayAggregate } from './subqueries.ts'
 import { checkZone, FALSE, not, requireEquality, TRUE, type Translation, type Typed, unify, warn } from './typed.ts'
-import { findKeptColumns, findUsedColumns, type IsUsed, USES_ALL, withoutUnusedItems } from './used-columns.ts'
+import {
+  canLeaveOut,
+  findKeptColumns,
+  findUsedColumns,
+  type IsUsed,
+  USES_ALL,
+  withoutUnusedItems,
+} from './used-columns.ts'
 import { findWindowCalls } from './windows.ts'
 
 export interface TranslatedQuery extends Relation, Pick<TranslatedSelect, 'grouped'> {
@@ -141,7 +148,8 @@ export class QueryTranslator {
         this.#addRelation(join.relation, used, scope),
         [],
       ]
-      const on = join.on ? expressions.condition(join.on) : this.#using(join, scope)
+      if (join.relation.isAfterComma) scope.noteComma()
+      const on = scope.withinJoin(() => (join.on ? expressions.condition(join.on) : this.#using(join, scope)))
       // The subqueries of ON have been joined with the left side.
       const early = rows.joins
         .flatMap((one) => (one.on ? findColumns(one.on) : []))
@@ -263,8 +271,11 @@ function asOneSelect(query: FlinkQuery): FlinkQuery {
 function forExistence(query: FlinkQuery): FlinkQuery {
   const [select, other] = query.selects
   if (query.offset || query.limit === 0) return query
-  if (other !== undefined || select.distinctOn || select.groupBy.length > 0) return { ...query, ...ALL_ROWS }
-  return queryOf({ ...select, isDistinct: false, items: select.items.filter(({ kind }) => kind === 'expression') })
+  const orderBy = query.orderBy.filter(({ expression }) => !canLeaveOut(expression, select))
+  const unlimited = { ...query, orderBy, limit: undefined }
+  if (other !== undefined || select.distinctOn || select.groupBy.length > 0) return unlimited
+  const items = select.items.filter(({ kind }) => kind === 'expression')
+  return { ...unlimited, selects: [{ ...select, isDistinct: false, items }] }
 }
 
 /** The last column of `union` says whether a row is from its first branch. */

@@ -48,6 +48,10 @@ export class FromScope {
   readonly #members: Member[] = []
   /** The columns that `*` and a name without a table mean. */
   #visible: Visible[] = []
+  /** The position of the first member after the last comma. A JOIN has only the members from there on as its sides. */
+  #joinStart = 0
+  /** How many of the first members no name can refer to at present. */
+  #hiddenCount = 0
   /** The joins that stand for subqueries in expressions, with the columns that choose their rows. */
   readonly #lookups = new Map<string, readonly ExpressionOf<'column'>[]>()
   readonly #outer: FromScope | undefined
@@ -89,6 +93,21 @@ export class FromScope {
     return member.id
   }
 
+  /** Notes that the last relation follows a comma. */
+  noteComma(): void {
+    this.#joinStart = this.#members.length - 1
+  }
+
+  /** Translates ON, in which a name means a column of the join's sides or of an outer row. */
+  withinJoin<T>(translate: () => T): T {
+    this.#hiddenCount = this.#joinStart
+    try {
+      return translate()
+    } finally {
+      this.#hiddenCount = 0
+    }
+  }
+
   /** Returns the alias of a join that finds at most one row by the expressions, and that no name can refer to. */
   addLookup(keys: readonly Expression[]): string {
     const id = `${this.#prefix}s${this.#lookups.size}`
@@ -109,7 +128,7 @@ export class FromScope {
     if (node.kind !== 'column' || (node.name !== '*' && (node.source !== undefined || this.#reaches(node))))
       return undefined
     const alias = node.source ?? node.name
-    const member = this.#members.find((one) => one.alias === alias)
+    const member = this.#findMember(alias)
     if (member === undefined) return undefined
     const fields = () => this.expand(alias, node.position!)
     if (!this.#isPadded(member)) return { fields, marker: TRUE }
@@ -123,21 +142,23 @@ export class FromScope {
     Object.assign(this.#members.at(-1)!, { joinType, on })
   }
 
-  /** Returns the two columns of each name in USING, of which only the left one stays visible. */
+  /** Returns the two columns of each name in USING, of which only the left one stays visible, first in its join. */
   share(names: readonly string[], position: Position): (readonly [Typed, Typed])[] {
     const isRight = ({ member }: Visible) => member === this.#members.at(-1)
-    const sides = [this.#visible.filter((one) => !isRight(one)), this.#visible.filter(isRight)]
+    const joined = this.#listFrom(this.#joinStart)
+    const sides = [joined.filter((one) => !isRight(one)), joined.filter(isRight)]
     const pairs = names.map((name) => sides.map((side) => findOne(side, name, position)) as [Visible, Visible])
     const shared = pairs.map(([left, right]) => {
       const types = [left, right].map((one) => toTyped(one).type)
       return types[0]!.kind === 'integer' ? { ...left, type: widerInteger(types) } : left
     })
-    this.#visible = [...shared, ...this.#visible.filter((one) => !pairs.flat().includes(one))]
+    const earlier = this.#visible.filter((one) => !joined.includes(one))
+    this.#visible = [...earlier, ...shared, ...joined.filter((one) => !pairs.flat().includes(one))]
     return pairs.map(([left, right]) => [toTyped(left), toTyped(right)])
   }
 
   has(name: string): boolean {
-    return this.#visible.some((one) => one.name === name)
+    return this.#listFrom(this.#hiddenCount).some((one) => one.name === name)
   }
 
   readonly resolve = (column: ExpressionOf<'column'>): Typed => {
@@ -146,7 +167,7 @@ export class FromScope {
       if (this.#isCorrelated) return this.#outer.resolve(column)
       throw rejectDifference('correlation', position)
     }
-    if (name === '*' || (source === undefined && !this.has(name) && this.#members.some(({ alias }) => alias === name)))
+    if (name === '*' || (source === undefined && !this.has(name) && this.#findMember(name)))
       throw rejectDifference('wholeRow', position)
     return toTyped(findOne(this.#list(source, position), name, position), position)
   }
@@ -217,17 +238,31 @@ export class FromScope {
   }
 
   #knows({ source, name }: ExpressionOf<'column'>): boolean {
-    return source === undefined ? this.has(name) : this.#members.some(({ alias }) => alias === source)
+    return source === undefined ? this.has(name) : this.#findMember(source) !== undefined
   }
 
   #reaches(column: ExpressionOf<'column'>): boolean {
     return this.#knows(column) || (this.#outer ? this.#outer.#reaches(column) : false)
   }
 
+  #findMember(alias: string): Member | undefined {
+    return this.#members.slice(this.#hiddenCount).find((one) => one.alias === alias)
+  }
+
+  /** Returns the visible columns of the members from a position on. */
+  #listFrom(start: number): Visible[] {
+    return this.#visible.filter(({ member }) => this.#members.includes(member, start))
+  }
+
   #list(source: string | undefined, position: Position | undefined): Visible[] {
-    if (source === undefined) return this.#visible
-    const member = this.#members.find(({ alias }) => alias === source)
+    if (source === undefined) return this.#listFrom(this.#hiddenCount)
+    const member = this.#findMember(source)
     if (member !== undefined) return columnsOf(member)
+    if (this.#members.some(({ alias }) => alias === source))
+      throw new SqlError('unknown-source', `This ON cannot use ${source}, which is before a comma in FROM.`, {
+        position,
+        hint: 'Write CROSS JOIN instead of the comma.',
+      })
     throw new SqlError('unknown-source', `There is no table ${source} in FROM.`, { position })
   }
 }

@@ -24,11 +24,11 @@ import {
   valueOfSortKey,
   warn,
 } from './typed.ts'
-import type { IsUsed } from './used-columns.ts'
+import { canLeaveOut, type IsUsed } from './used-columns.ts'
 import { WholeAggregate } from './whole-aggregate.ts'
 import { findWindowCalls, separatesPeers } from './windows.ts'
 
-/** A table has no order, so ORDER BY matters only to DISTINCT ON, LIMIT and OFFSET. */
+/** A table has no order, so only DISTINCT ON, LIMIT and OFFSET need the values of ORDER BY. */
 export type RowLimits = Pick<FlinkQuery, 'orderBy' | 'limit' | 'offset'>
 
 interface SelectContext {
@@ -184,7 +184,8 @@ function translateParts(
     type.kind === 'opaque' && node.kind === 'column' && scope.dependsOnKey(node, nodes)
   const groupBy = keys.map((key) => (isImplied(key) ? key.node : requireEquality(key)))
   const distinctOn = select.distinctOn?.map((node) => requireEquality(readKey(node, true)))
-  const orderBy = (isLimited || distinctOn ? orderings : []).flatMap((one) => {
+  const isSorted = isLimited || distinctOn !== undefined
+  const orderBy = (isSorted ? orderings : []).flatMap((one) => {
     const value = readKey(one.expression, true)
     try {
       return !isLimited && includesAll(distinctOn!, [value.node]) ? [] : { ...one, ...toSortKey(value, translation) }
@@ -200,12 +201,15 @@ function translateParts(
     ...(distinctOn ?? []),
     ...orderBy.map(({ expression }) => expression),
   ]
+  // No row needs the values of these, but they can decide how many rows there are.
+  const unused = [...(isSorted ? [] : orderings.map(({ expression }) => expression)), ...(select.windowKeys ?? [])]
+  const all = [...outputs, ...unused.flatMap((node) => (canLeaveOut(node, select) ? [] : translate(node).node))]
   // PostgreSQL computes such an aggregate over the outer rows.
-  const foreign = outputs
+  const foreign = all
     .flatMap((node) => findParts(node, isAggregate))
     .find((node) => findColumns(node).length > 0 && !findColumns(node).some((one) => scope.owns(one)))
   if (foreign !== undefined) throw rejectDifference('other', foreign.position, 'An aggregate of only the outer row')
-  const isWhole = groupBy.length === 0 && (having !== undefined || outputs.some(hasAggregate))
+  const isWhole = groupBy.length === 0 && (having !== undefined || all.some(hasAggregate))
   return { items, groupBy, having, distinctOn, orderBy, outputs, isWhole, isDistinct }
 }
 

@@ -3,9 +3,10 @@
  * types nor their migrations concern the view.
  */
 import { type Expression, findParts, mapChildren } from '../../syntax/expression.ts'
-import type { FlinkQuery, FlinkRelation, FlinkSelect } from '../../syntax/flink/tree.ts'
+import { type FlinkQuery, type FlinkRelation, type FlinkSelect, ONE_ROW } from '../../syntax/flink/tree.ts'
 import { isSubquery } from '../../syntax/postgres/parse-expression.ts'
 import type { Call } from '../calls.ts'
+import { findColumns } from '../columns.ts'
 import { AGGREGATES } from './aggregates.ts'
 import { FUNCTIONS } from './calls.ts'
 import { nameOfItem } from './item-names.ts'
@@ -17,8 +18,10 @@ export const USES_ALL: IsUsed = () => true
 
 type Order = Pick<FlinkQuery, 'orderBy'>
 
-function listKeys({ groupBy, distinctOn = [] }: FlinkSelect, { orderBy }: Order): Expression[] {
-  return [...groupBy, ...distinctOn, ...orderBy.map(({ expression }) => expression)]
+function listKeys(select: FlinkSelect, { orderBy }: Order): Expression[] {
+  const { groupBy, distinctOn = [], windowKeys = [] } = select
+  const ofWindows = windowKeys.filter((node) => !canLeaveOut(node, select))
+  return [...groupBy, ...distinctOn, ...orderBy.map(({ expression }) => expression), ...ofWindows]
 }
 
 /** Adds the columns that a SELECT needs itself to those that its reader uses. */
@@ -35,13 +38,41 @@ export function withoutUnusedItems(select: FlinkSelect, isKept: IsUsed): FlinkSe
   return { ...select, items }
 }
 
-/** An aggregate without GROUP BY decides the number of rows, and so may a function that a view does not know. */
-function canLeaveOut(node: Expression, { groupBy }: FlinkSelect): boolean {
-  const isNeutral = ({ name, over }: Call) =>
-    AGGREGATES.has(name)
-      ? over !== undefined || groupBy.length > 0
-      : FUNCTIONS.has(name) || WINDOW_FUNCTIONS.has(name) || /^([^a-z]|(now|current_date|age)$)/.test(name)
+/**
+ * Returns whether a SELECT has the same rows without an expression whose value is not needed. An aggregate without GROUP BY
+ * decides the number of rows, and so may a function that a view does not know.
+ */
+export function canLeaveOut(node: Expression, select: FlinkSelect): boolean {
+  const isNeutral = (call: Call) => {
+    const { name, over } = call
+    if (isSubquery(call)) return !mayBeOneGroup(select) || !aggregatesColumns(call.query)
+    if (AGGREGATES.has(name)) return over !== undefined || select.groupBy.length > 0
+    return FUNCTIONS.has(name) || WINDOW_FUNCTIONS.has(name) || /^([^a-z]|(now|current_date|age|random)$)/.test(name)
+  }
   return findParts(node, (part): part is Call => part.kind === 'call' && !isNeutral(part)).length === 0
+}
+
+/** Returns false if no further aggregate can make one group of a SELECT's rows. Selecting a column rules that out. */
+function mayBeOneGroup({ items, from, joins, groupBy }: FlinkSelect): boolean {
+  if (groupBy.length > 0 || (from.kind === 'source' && from.name === ONE_ROW)) return false
+  const aliases = [undefined, from.alias, ...joins.map((join) => (join.kind === 'join' ? join.relation : join).alias)]
+  return items.every(
+    (item) =>
+      item.kind === 'expression' && !findColumns(item.expression).some(({ source }) => aliases.includes(source)),
+  )
+}
+
+/** An aggregate in a subquery belongs to the outer SELECT if it has only columns of that, which names alone do not show. */
+function aggregatesColumns(query: FlinkQuery): boolean {
+  const matches = (part: Expression): part is Call =>
+    isSubquery(part)
+      ? aggregatesColumns(part.query)
+      : part.kind === 'call' && AGGREGATES.has(part.name) && findColumns(part).length > 0
+  return query.selects.some(({ items, where, having }) =>
+    [...items.map((item) => (item.kind === 'expression' ? item.expression : undefined)), where, having]
+      .concat(query.orderBy.map(({ expression }) => expression))
+      .some((node) => node !== undefined && findParts(node, matches).length > 0),
+  )
 }
 
 /** Returns the columns that a SELECT may use of one of its relations. `isKept` has those of its own. */

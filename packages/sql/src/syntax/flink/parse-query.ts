@@ -1,5 +1,5 @@
 import { type Position, SqlError } from '../../errors.ts'
-import type { Expression } from '../expression.ts'
+import type { Expression, Over } from '../expression.ts'
 import { formatName } from '../format-expression.ts'
 import { type FlinkExpressions, USE_JOIN } from './parse-expression.ts'
 import { requireIntervalMs } from './parse-interval.ts'
@@ -118,9 +118,25 @@ export class FlinkQueryParser {
     const where = tokens.accept('WHERE') ? expressions.expression() : undefined
     const groupBy = tokens.accept('GROUP', 'BY') ? this.#groupBy() : []
     const having = tokens.accept('HAVING') ? expressions.expression() : undefined
-    this.#windowClause()
+    const windows = this.#windowClause()
     expressions.namedOvers = outerOvers
-    return { position, isDistinct, ...(distinctOn && { distinctOn }), items, from, joins, where, groupBy, having }
+    const select = {
+      position,
+      isDistinct,
+      ...(distinctOn && { distinctOn }),
+      items,
+      from,
+      joins,
+      where,
+      groupBy,
+      having,
+    }
+    return this.withWindows(select, windows)
+  }
+
+  /** The calls that name a window already have its definition. */
+  protected withWindows(select: FlinkSelect, _windows: readonly Over[]): FlinkSelect {
+    return select
   }
 
   protected withoutFrom(): FlinkRelation {
@@ -136,7 +152,7 @@ export class FlinkQueryParser {
     return keys
   }
 
-  #windowClause(): void {
+  #windowClause(): Over[] {
     const [tokens, expressions] = [this.#tokens, this.#expressions]
     const readWindow = () => {
       const name = tokens.name('the name of a window')
@@ -146,6 +162,7 @@ export class FlinkQueryParser {
     const windows = new Map(tokens.accept('WINDOW') ? tokens.list(readWindow) : [])
     for (const { name, over } of expressions.namedOvers)
       Object.assign(over, windows.get(name) ?? tokens.fail(`WINDOW ${formatName(name)} AS (...)`))
+    return [...windows.values()]
   }
 
   #item(): FlinkSelect['items'][number] {

@@ -32,6 +32,8 @@ export interface FlinkSelect {
   readonly where: Expression | undefined
   readonly groupBy: readonly Expression[]
   readonly having: Expression | undefined
+  /** The expressions of the WINDOW clause, even if no call uses them. Only a live view has them. */
+  readonly windowKeys?: readonly Expression[]
 }
 
 interface Aliased {
@@ -39,6 +41,8 @@ interface Aliased {
   readonly alias: string | undefined
   /** The new names of the columns, as in `t (a, b)`. */
   readonly columnNames?: readonly string[] | undefined
+  /** Only a live view has it, because PostgreSQL applies each JOIN before a comma. */
+  readonly isAfterComma?: true
 }
 
 export type FlinkRelation = Aliased &

@@ -39,7 +39,7 @@ export const DIFFERENCES = {
     'If it is your own function in SQL, write its query as a subquery. If its rows never change, store them in a table, and join that. To search an array, write x = ANY (array).',
   ],
   nestedJoin: [
-    'A join in parentheses, other than at the start of FROM',
+    'A join in parentheses, other than one without an alias at the start of FROM',
     'Write it as a subquery that selects the columns that are used.',
   ],
   volatile: [

@@ -1,5 +1,6 @@
 /** Reads a live view's query. It has the grammar of Flink's SELECT, with PostgreSQL's names and spellings. */
 import type { Position } from '../../errors.ts'
+import type { Over } from '../expression.ts'
 import { FlinkQueryParser, selectAll } from '../flink/parse-query.ts'
 import { FlinkTokens, unsupported } from '../flink/tokens.ts'
 import { type FlinkQuery, type FlinkRelation, type FlinkSelect, ONE_ROW } from '../flink/tree.ts'
@@ -97,12 +98,21 @@ class PostgresQueryParser extends FlinkQueryParser {
     return selectFrom({ ...queryOf(first!), selects: [first!, ...others] })
   }
 
+  protected override withWindows(select: FlinkSelect, windows: readonly Over[]): FlinkSelect {
+    const windowKeys = windows.flatMap(({ partitionBy, orderBy }) => [
+      ...partitionBy,
+      ...orderBy.map(({ expression }) => expression),
+    ])
+    return { ...select, windowKeys }
+  }
+
   protected override withoutFrom(): FlinkRelation {
     return oneRowAt(this.#tokens.position)
   }
 
   protected override relation(): FlinkRelation {
     const tokens = this.#tokens
+    const isAfterComma = tokens.isAt(',', -1)
     const isLateral = tokens.accept('LATERAL')
     const { position } = tokens
     // A table that others inherit from is rejected, so ONLY changes nothing.
@@ -110,7 +120,7 @@ class PostgresQueryParser extends FlinkQueryParser {
     if (!tokens.isAt('(') && (tokens.isAt('(', 1) || (tokens.isAt('.', 1) && tokens.isAt('(', 3))))
       throw rejectDifference('fromFunction', position)
     if (tokens.isAt('(') && tokens.isAtName(1)) throw rejectDifference('nestedJoin', position)
-    const relation = super.relation()
+    const relation = { ...super.relation(), ...(isAfterComma && { isAfterComma }) }
     return isLateral && relation.kind === 'subquery' ? { ...relation, isLateral } : relation
   }
 
@@ -209,6 +219,9 @@ function withoutJoinParentheses(tokens: readonly Token[]): Token[] {
   const is = (index: number, value: string) => isToken(tokens[index], value)
   const open: { readonly index: number; readonly isLeading: boolean; hasJoin?: true; hasSelect?: true }[] = []
   const dropped = new Set<number>()
+  const reader = new PostgresTokens('', tokens)
+  // Without the parentheses, an alias would name only the last table.
+  const isAlias = (index: number) => is(index, 'AS') || reader.isAtName(index)
   for (const index of tokens.keys()) {
     const inner = open.at(-1)
     if (is(index, '('))
@@ -216,7 +229,7 @@ function withoutJoinParentheses(tokens: readonly Token[]): Token[] {
     else if (inner === undefined) continue
     else if (is(index, 'JOIN')) inner.hasJoin = true
     else if (is(index, 'SELECT')) inner.hasSelect = true
-    else if (is(index, ')') && open.pop()!.isLeading && inner.hasJoin && !inner.hasSelect)
+    else if (is(index, ')') && open.pop()!.isLeading && inner.hasJoin && !inner.hasSelect && !isAlias(index + 1))
       dropped.add(inner.index).add(index)
   }
   return tokens.filter((_, index) => !dropped.has(index))
