@@ -16,6 +16,8 @@ export interface ReleaseSuite {
   readonly lock?: string
   /** Runs on the CPU time that the other suites leave. No result of such a suite may depend on its speed. */
   readonly isBackground?: true
+  /** How many cores a step keeps busy when it runs alone: its CPU time divided by its time. The default is 0.65. */
+  readonly cores?: number
   /** A rough time, by which the suite starts early on a machine that has not measured it yet. */
   readonly minutes?: number
 }
@@ -30,7 +32,17 @@ const sim = commandsOf('sim')
 
 const TEST = 'node tools/workspace/test.mjs'
 /** Each of these keeps all cores busy. */
-const NESTED = { lock: 'cores', inputs: 'own', minutes: 10 } as const
+const NESTED = { lock: 'cores', inputs: 'own', cores: 1.8, minutes: 10 } as const
+const CORES_OF_JOBS = {
+  service: 0.35,
+  processor: 0.65,
+  queue: 0.35,
+  replica: 0.5,
+  'live-view': 0.65,
+  archive: 0.65,
+  cluster: 1,
+  integration: 0.45,
+}
 const RECORDINGS = 'tools/conformance/recordings'
 
 /** Returns the suites in which nodes of a Kafka version and of Ottla form one cluster. */
@@ -74,30 +86,33 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     steps: [1, 2, 3, 4].flatMap((part) => sim(`sweep --cpu 10m --jobs 1 --from "${part}$SEED"`)),
     isBackground: true,
   },
-  { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$SEED"'), minutes: 15 },
+  { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$SEED"'), cores: 0.5, minutes: 15 },
   { name: 'disks', steps: endToEnd('full-disk', 'lost-disk', 'rot') },
-  { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos') },
+  { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos'), cores: 1 },
   {
     name: 'network-threads',
     steps: [...conformance('secure-clients', 'clients --client java'), ...endToEnd('cluster', 'eos')].map(
       (step) => `OTTLA_NETWORK_THREADS=on ${step}`,
     ),
+    cores: 1,
   },
-  { name: 'service-faults', steps: endToEnd('sql', 'streams', 'registry', 'connect', 'connectors') },
-  ...['service', 'processor', 'queue', 'replica', 'live-view', 'archive', 'cluster', 'integration'].map((job) => ({
+  { name: 'service-faults', steps: endToEnd('sql', 'streams', 'registry', 'connect', 'connectors'), cores: 1 },
+  ...Object.entries(CORES_OF_JOBS).map(([job, cores]) => ({
     name: `job-${job}`,
     steps: endToEnd(`jobs ${job} --packed`),
+    cores,
     minutes: 15,
   })),
   { name: 'job-service-kafka', steps: endToEnd('jobs service --kafka 4.4.0'), minutes: 15 },
   // When the only broker restarts, Kafka 4.3 and 4.4 can drop a transaction's marker (KAFKA-20734), which stalls a query.
   { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0'), minutes: 15 },
   { name: 'job-processor-kafka', steps: endToEnd('jobs processor --kafka 4.2.0'), minutes: 15 },
-  { name: 'timers-memory', steps: commandsOf('bench')('streams --only timers --records 1 --rounds 1') },
-  { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', minutes: 10 },
+  { name: 'timers-memory', steps: commandsOf('bench')('streams --only timers --records 1 --rounds 1'), cores: 1.3 },
+  { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', cores: 1, minutes: 10 },
   {
     name: 'upgrade-services',
     lock: 'old builds',
+    cores: 1.5,
     steps: endToEnd(
       'upgrade-platform',
       'upgrade-platform --from 0.3.0',
@@ -115,6 +130,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     name: 'platforms',
     steps: ['node tools/workspace/try-platform.mjs here macos wine arm64'],
     inputs: 'code',
+    cores: 1.3,
   },
   { name: 'deploy', steps: endToEnd('deploy', 'compose-files tools/end-to-end/compose-files'), inputs: 'code' },
   {
@@ -122,9 +138,10 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     // One step, because a reused build would leave the images of whichever commit was built last.
     steps: [endToEnd('build-images --base "$INPUT"', 'deploy --images').join(' && ')],
     needs: 'base-image',
+    cores: 1,
     inputs: 'code',
   },
-  { name: 'soak', steps: endToEnd('soak --minutes 20 --collect'), minutes: 20 },
+  { name: 'soak', steps: endToEnd('soak --minutes 20 --collect'), cores: 0.15, minutes: 20 },
   {
     name: 'recordings',
     steps: conformance(

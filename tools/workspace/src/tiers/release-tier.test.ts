@@ -83,7 +83,7 @@ it.runIf(process.platform === 'linux')(
   async () => {
     const { run, read } = createClone()
     const suites = [
-      { name: 'first', steps: ['mkfifo .git/gate; touch .git/open; cat .git/gate'], minutes: 9 },
+      { name: 'first', steps: ['mkfifo .git/gate; touch .git/open; cat .git/gate'], cores: 1000 },
       {
         name: 'sweep',
         steps: ['nice >.git/priority; until test -e .git/open; do :; done; echo >.git/gate'],

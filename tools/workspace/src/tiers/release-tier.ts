@@ -39,6 +39,7 @@ const BACKGROUND_TIMEOUT_MS = 6 * 3_600_000
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** The estimate for a step that has never run on this machine, unless its suite has one. */
 const USUAL_STEP_SECONDS = 120
+const USUAL_CORES = 0.65
 const LINES_SHOWN = 100
 
 /** Runs `.ci/install`, and returns the environment in which the tests find its servers. */
@@ -50,7 +51,7 @@ export function installServers(root: string): NodeJS.ProcessEnv {
   )
 }
 
-/** Runs every step of the suites, also after a failure, and returns the exit code. The longest suites start first. */
+/** Runs every step of the suites, also after a failure, and returns the exit code. The heaviest suites start first, and of those the longest. */
 export async function runReleaseTier(run: ReleaseRun): Promise<number> {
   const { store, print } = run
   if (store.inputs.files.size === 0) {
@@ -60,10 +61,10 @@ export async function runReleaseTier(run: ReleaseRun): Promise<number> {
   const interruption = new AbortController()
   const interrupt = (signal: NodeJS.Signals) => interruption.abort(signal)
   for (const signal of SIGNALS) process.on(signal, interrupt)
-  // A step starts several servers, which need a while before their load shows. Steps must not compete for the cores: most
-  // produce and poll at a fixed rate, so one that is slowed down also needs more CPU time.
+  // Steps must not compete for the cores: most produce and poll at a fixed rate, so one that is slowed down also needs more
+  // CPU time. The period is long, because a step that waits for a timeout is busy again soon.
   const cores = availableParallelism()
-  const scheduler = new Scheduler({ min: Math.ceil(cores / 2), max: 2 * cores + 1, periodMs: 15_000, idleCores: 0.5 })
+  const scheduler = new Scheduler({ capacity: cores, max: 3 * cores, periodMs: 30_000, idleCores: 0.9 })
 
   const results = new Results()
   const summary: string[] = []
@@ -71,9 +72,9 @@ export async function runReleaseTier(run: ReleaseRun): Promise<number> {
     const estimate = minutes === undefined ? USUAL_STEP_SECONDS : (minutes * 60) / steps.length
     return steps.reduce((sum, name) => sum + (store.readSeconds({ name, variant: '' }) ?? estimate), 0)
   }
-  const runSuite = async (suite: ReleaseSuite) => {
+  const runSuite = async (suite: ReleaseSuite, priority: number) => {
     const ofSuite: SuiteRun = { suite, results: new Results(), seconds: 0, cpuSeconds: 0 }
-    const turn = { lock: suite.lock, priority: secondsOf(suite) }
+    const turn = { lock: suite.lock, weight: coresOf(suite), priority }
     for (const command of suite.steps) {
       if (reusePass(run, ofSuite, command)) continue
       const work = () => runAndStore(run, ofSuite, command, interruption.signal)
@@ -83,9 +84,12 @@ export async function runReleaseTier(run: ReleaseRun): Promise<number> {
     summary.push(`${ofSuite.results.failures.length > 0 ? 'FAILED' : 'ok'}  ${suite.name} (${formatTimes(ofSuite)})`)
   }
   const running: Promise<void>[] = []
-  for (const suite of run.suites.toSorted((one, other) => secondsOf(other) - secondsOf(one))) {
+  // The light suites fill the room that the heavy ones leave.
+  const order = (one: ReleaseSuite, other: ReleaseSuite) =>
+    coresOf(other) - coresOf(one) || secondsOf(other) - secondsOf(one)
+  for (const [rank, suite] of run.suites.toSorted(order).entries()) {
     if (suite.needs === undefined || run[suite.needs] !== undefined) {
-      running.push(runSuite(suite))
+      running.push(runSuite(suite, -rank))
     } else {
       summary.push(`not run  ${suite.name}: no --${suite.needs} was given`)
       results.skips.push(...suite.steps)
@@ -105,6 +109,10 @@ export async function runReleaseTier(run: ReleaseRun): Promise<number> {
   }
   for (const line of [...summary, totals]) print(line)
   return run.failedSteps.length + results.failures.length > 0 ? 1 : 0
+}
+
+function coresOf(suite: ReleaseSuite): number {
+  return suite.cores ?? USUAL_CORES
 }
 
 function findStep(run: ReleaseRun, { needs }: ReleaseSuite, command: string): Step {

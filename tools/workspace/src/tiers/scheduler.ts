@@ -1,8 +1,9 @@
 import { cpus, freemem } from 'node:os'
 
 export interface Limits {
-  /** This many jobs always run. */
-  readonly min: number
+  /** Jobs start at once while their weights add up to no more than this. A single job always runs. */
+  readonly capacity: number
+  /** The largest number of jobs that idle cores can lead to. */
   readonly max: number
   /** The period over which the load is measured. It must cover the start of a job. */
   readonly periodMs: number
@@ -15,10 +16,13 @@ export interface JobOptions {
   readonly lock?: string | undefined
   /** A job with a higher priority starts first. The default is 0. */
   readonly priority?: number
+  /** The job's share of the capacity. The default is 1. */
+  readonly weight?: number
 }
 
 interface Job extends JobOptions {
   readonly priority: number
+  readonly weight: number
   start(): void
 }
 
@@ -26,8 +30,8 @@ interface Job extends JobOptions {
 const FREE_BYTES_MIN = 3 * 2 ** 30
 
 /**
- * Starts jobs by priority, and then in the order of their arrival. While the running jobs mostly wait, and so leave a core idle,
- * it starts further ones. It measures the load, so no list has to say which jobs wait.
+ * Starts jobs by priority, and then in the order of their arrival. A light job passes one that does not fit. While the running
+ * jobs wait more than their weights say, and so leave a core idle, it starts further ones.
  */
 export class Scheduler {
   readonly #limits: Limits
@@ -39,14 +43,14 @@ export class Scheduler {
   constructor(limits: Limits, hasRoom = watchLoad(limits.idleCores)) {
     this.#limits = limits
     this.#timer = setInterval(() => {
-      if (hasRoom() && this.#running.size < limits.max) this.#startNext()
+      if (hasRoom() && this.#running.size < limits.max) this.#startNext(Number.POSITIVE_INFINITY)
     }, limits.periodMs)
   }
 
   /** Runs the work when its turn has come. */
-  async run<T>(work: () => Promise<T>, { lock, priority = 0 }: JobOptions = {}): Promise<T> {
+  async run<T>(work: () => Promise<T>, { lock, priority = 0, weight = 1 }: JobOptions = {}): Promise<T> {
     const job = await new Promise<Job>((resolve) => {
-      const queued: Job = { lock, priority, start: () => resolve(queued) }
+      const queued: Job = { lock, priority, weight, start: () => resolve(queued) }
       this.#waiting.splice(this.#waiting.findLastIndex((other) => other.priority >= priority) + 1, 0, queued)
       this.#fill()
     })
@@ -64,12 +68,15 @@ export class Scheduler {
   }
 
   #fill(): void {
-    if (this.#running.size < this.#limits.min && this.#startNext()) this.#fill()
+    const used = this.#running.values().reduce((sum, { weight }) => sum + weight, 0)
+    if (this.#startNext(used === 0 ? Number.POSITIVE_INFINITY : this.#limits.capacity - used)) this.#fill()
   }
 
-  #startNext(): boolean {
+  #startNext(weightMax: number): boolean {
     const held = [...this.#running].map(({ lock }) => lock)
-    const index = this.#waiting.findIndex(({ lock }) => lock === undefined || !held.includes(lock))
+    const index = this.#waiting.findIndex(
+      ({ lock, weight }) => weight <= weightMax && (lock === undefined || !held.includes(lock)),
+    )
     if (index < 0) return false
     const job = this.#waiting.splice(index, 1)[0]!
     this.#running.add(job)

@@ -119,13 +119,13 @@ export async function runTests(run: TestRun): Promise<Map<string, Results>> {
   }
 
   // Tests also wait for sockets and other processes, above all in the second tier.
-  const min = availableParallelism() + (run.suites === undefined ? 1 : 2)
-  const max = min + (run.suites === undefined ? 0 : 2)
+  const capacity = availableParallelism() + (run.suites === undefined ? 1 : 2)
+  const max = capacity + (run.suites === undefined ? 0 : 2)
   const family = new ProcessFamily()
   const context: WorkerContext = {
     root,
     inputs: store.obstacle === undefined ? store.inputs : undefined,
-    scheduler: new Scheduler({ min, max, periodMs: 5000, idleCores: 0.75 }),
+    scheduler: new Scheduler({ capacity, max, periodMs: 5000, idleCores: 0.75 }),
     env: family.env,
     onFileStart: (name, worker) => Object.assign(files.get(name)!, { worker, startedMs: performance.now() }),
     onFileEnd(name, inputs) {
