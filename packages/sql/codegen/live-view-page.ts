@@ -87,6 +87,9 @@ Most changes take constant time. These take more:
 | A \`bigint\` overflows, or a string cannot be cast | Stops. Fix the row or the query, and run \`apply\` again. |
 | A float is \`NaN\` or infinite, a year is outside 1 to 9999, or a \`numeric\` without a scale has more than ${FREE_SCALE} decimal places | Stops, and names the column |
 | Node.js and the database have other versions of ICU | Can order the characters that only one of them knows differently |
+| A group, a \`min\` or a \`max\` has both \`0\` and \`-0\`, which are equal | Has one of them. In PostgreSQL, the order of the rows decides which. |
+| A float is \`-0\` in a table | Can read it as \`0\`, unless the sync has compact records and the float is not in an array |
+| A float is \`-0\` in the result | Has \`0\` in the target database. A cast to text keeps the sign. |
 | A \`numeric\` ends in zeros | Has the same value, but can have another number of those zeros |
 `
 }

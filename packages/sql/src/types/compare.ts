@@ -71,6 +71,13 @@ export function isEqualValue(a: Value, b: Value): boolean {
   return b instanceof Map && isEqualMap(a as MapValue, b)
 }
 
+/** Like `isEqualValue`, but 0 differs from -0, also in an array. A row with only that change has still changed. */
+export function isSameValue(a: Value, b: Value): boolean {
+  if (Array.isArray(a) && Array.isArray(b))
+    return a.length === b.length && a.every((item, index) => isSameValue(item, b[index]))
+  return a === 0 ? Object.is(a, b) : isEqualValue(a, b)
+}
+
 function isEqualMap(a: MapValue, b: MapValue): boolean {
   if (a.size !== b.size) return false
   for (const [key, value] of a) {

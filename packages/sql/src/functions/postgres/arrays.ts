@@ -11,7 +11,7 @@ function contains(values: Row | null, wanted: Value): boolean | null {
 function interpolate(values: readonly number[], fraction: number): number {
   const position = fraction * (values.length - 1)
   const [low, high] = [values[Math.floor(position)]!, values[Math.ceil(position)]!]
-  return low + (position - Math.floor(position)) * (high - low)
+  return Number.isInteger(position) ? low : low + (position - Math.floor(position)) * (high - low)
 }
 
 /** Of the values that are equally frequent, the first one wins. */

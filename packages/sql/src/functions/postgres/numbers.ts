@@ -11,12 +11,13 @@ import {
 } from '../../types/decimal-math.ts'
 import { EvaluationError, quoteExcerpt } from '../../types/evaluation-error.ts'
 import type { Int64 } from '../../types/integer-math.ts'
-import { toBigintValue } from '../../types/value.ts'
-import { type ScalarOverload, scalar, strict } from '../definition.ts'
+import { toBigintValue, type Value } from '../../types/value.ts'
+import { lenient, type ScalarOverload, scalar, strict } from '../definition.ts'
 
 type Operator = '+' | '-' | '*' | '/' | '%'
 
 const QUOTIENT_DIGITS_MIN = 16
+const NUMBER = /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d{1,3})?$/i
 
 /** The first argument of such a function is a literal that only carries the type of the result. */
 function typedByFirst(parameters: string, run: (...values: never[]) => SqlDecimal | null): ScalarOverload {
@@ -45,11 +46,10 @@ function calculateIntegers(operator: Operator, left: Int64, right: Int64): Int64
   return checkRange(operator === '+' ? a + b : operator === '-' ? a - b : a * b)
 }
 
-/** Adding 0 removes a negative zero, which would be a group and a join key of its own. */
 function calculateDoubles(operator: Operator, a: number, b: number): number | null {
   if (operator === '/' && b === 0) return null
   const result = operator === '+' ? a + b : operator === '-' ? a - b : operator === '*' ? a * b : a / b
-  if (Number.isFinite(result)) return result + 0
+  if (Number.isFinite(result)) return result
   throw new EvaluationError(`${a} ${operator} ${b} is out of range for a double precision.`)
 }
 
@@ -97,7 +97,7 @@ function findDeviation(a: SqlDecimal, b: SqlDecimal, minScale: number): SqlDecim
 
 function roundToEven(x: number): number {
   const nearest = Math.round(x)
-  return (nearest - x === 0.5 && nearest % 2 !== 0 ? nearest - 1 : nearest) + 0
+  return nearest - x === 0.5 && nearest % 2 !== 0 ? nearest - 1 : nearest
 }
 
 /** C's printf, which PostgreSQL uses, rounds an exact half to the even digit. JavaScript rounds it up. */
@@ -115,10 +115,48 @@ function parse(text: string, pattern: RegExp, type: string): SqlDecimal {
   throw new EvaluationError(`${quoteExcerpt(text)} is not a valid ${type}.`)
 }
 
-export const parseNumeric = (text: string) => parse(text, /^[+-]?(\d+\.?\d*|\.\d+)(e[+-]?\d{1,3})?$/i, 'numeric')
+export const parseNumeric = (text: string) => parse(text, NUMBER, 'numeric')
 export const parseInteger = (text: string) => checkRange(parse(text, /^[+-]?\d+$/, 'integer').unscaled)
 
+/** Unlike a numeric, a double can be a negative zero. */
+export function parseDouble(text: string): number {
+  const [isZero, x] = [parse(text, NUMBER, 'double precision').unscaled === 0n, Number(text)]
+  if (Number.isFinite(x) && (x !== 0 || isZero)) return x
+  throw new EvaluationError(`${quoteExcerpt(text)} is out of range for a double precision.`)
+}
+
+function dropZeroSigns(value: Value): Value {
+  return Array.isArray(value) ? value.map(dropZeroSigns) : value === 0 ? 0 : value
+}
+
+function listZeroSigns(value: Value): string {
+  return Array.isArray(value) ? value.map(listZeroSigns).join() : Object.is(value, -0) ? '-' : ''
+}
+
+/** Of equal values, PostgreSQL keeps the first, whereas the engine's own functions put -0 before 0. */
+function picking(isBetter: (x: number, best: number) => boolean): ScalarOverload {
+  return lenient('values DOUBLE...', 'DOUBLE', (...values: (number | null)[]) =>
+    values.reduce((best, x) => (best === null || (x !== null && isBetter(x, best)) ? x : best), null),
+  )
+}
+
 export const POSTGRES_NUMBER_FUNCTIONS = [
+  scalar('DROP_ZERO_SIGNS', 'Turns -0 into 0, also in an array.', strict('value T', 'T', dropZeroSigns)),
+  scalar(
+    'ZERO_SIGNS',
+    'Tells equal floats or arrays apart. It is empty for a float other than -0.',
+    strict('value ANY', 'STRING', listZeroSigns),
+  ),
+  scalar(
+    'GREATEST',
+    'Returns the first of the greatest floats.',
+    picking((x, best) => x > best),
+  ),
+  scalar(
+    'LEAST',
+    'Returns the first of the least floats.',
+    picking((x, best) => x < best),
+  ),
   scalar(
     'CALCULATE',
     'Applies an arithmetic operator. It fails instead of wrapping around.',
@@ -143,7 +181,7 @@ export const POSTGRES_NUMBER_FUNCTIONS = [
     'Rounds to an integer.',
     strict('x DOUBLE, rounding STRING', 'DOUBLE', (x: number, rounding: Rounding) => {
       const round = { down: Math.trunc, floor: Math.floor, ceiling: Math.ceil }[rounding as 'down'] ?? roundToEven
-      return round(x) + 0
+      return round(x)
     }),
   ),
   scalar(
@@ -159,11 +197,13 @@ export const POSTGRES_NUMBER_FUNCTIONS = [
     typedByFirst('x DOUBLE, digits INT', toDigits),
     typedByFirst('text STRING', parseNumeric),
   ),
+  scalar('ABS', 'Removes the sign of a float, also of -0.', strict('x DOUBLE', 'DOUBLE', Math.abs)),
+  scalar('TO_DOUBLE', 'Casts to a double precision.', strict('text STRING', 'DOUBLE', parseDouble)),
   scalar(
     'TO_REAL',
     'Casts to a real.',
     strict('x DOUBLE', 'DOUBLE', (x: number) => {
-      if (Number.isFinite(Math.fround(x))) return Math.fround(x) + 0
+      if (Number.isFinite(Math.fround(x))) return Math.fround(x)
       throw new EvaluationError(`${x} is out of range for a real.`)
     }),
   ),

@@ -12,6 +12,7 @@ type Write = (type: PostgresType, value: NonNullable<Value>, zone: TimeZone) => 
 
 /** Writes the shortest digits that read back as the same number. */
 function formatFloat(x: number, isReal: boolean): string {
+  if (Object.is(x, -0)) return '-0'
   let shortest = isReal ? Number(x.toPrecision(1)) : x
   for (let count = 2; isReal && Math.fround(shortest) !== Math.fround(x); count++)
     shortest = Number(x.toPrecision(count))

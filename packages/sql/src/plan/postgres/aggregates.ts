@@ -1,11 +1,12 @@
 /** PostgreSQL's aggregates, written with those of the engine that can retract a row. */
 import { POSTGRES_PREFIX } from '../../functions/postgres/index.ts'
-import { callOf, type Expression, findParts, integerOf } from '../../syntax/expression.ts'
+import { callOf, type Expression, findParts, integerOf, stringOf } from '../../syntax/expression.ts'
 import { FREE_SCALE, type NumericType } from '../../types/postgres-type.ts'
 import type { Call } from '../calls.ts'
 import { choose, compare } from '../flink/casts.ts'
-import { applyOperator, calculateNumerics } from './arithmetic.ts'
+import { applyOperator, applySign, calculateNumerics } from './arithmetic.ts'
 import { COLLECT, COLLECTING_AGGREGATES, collectExtreme } from './collections.ts'
+import { toKey } from './signed-zeros.ts'
 import { type Rule, rejectArgument, type Site } from './site.ts'
 import {
   BOOL,
@@ -56,12 +57,14 @@ const count: Rule[2] = (site) => {
   return { node: aggregate(site, 'COUNT', operand), type: INT8 }
 }
 
+const toDistinct = ({ call }: Site, { node, type }: Typed) => (call.isDistinct ? toKey(node, type) : node)
+
 /** The engine's sum of no values is 0. */
 function sum(site: Site, value: Typed): Typed {
   const hasValues = compare(aggregate(site, 'COUNT', value.node, false), '>', integerOf(0))
   if (isFloat(value)) {
     warn(site.translation, 'floatSum', site.call.position)
-    const total = aggregate(site, EXACT_SUM, value.node)
+    const total = aggregate(site, EXACT_SUM, toDistinct(site, value))
     return {
       node: choose(hasValues, value.type.kind === 'real' ? postgres('TO_REAL', total) : total),
       type: value.type,
@@ -74,8 +77,17 @@ function sum(site: Site, value: Typed): Typed {
   return { node: choose(hasValues, aggregate(site, 'SUM', node)), type }
 }
 
+/** PostgreSQL starts a sum at its first value, so it is -0 if all values are. That of an average starts at 0. */
+function signedSum(site: Site, value: Typed): Typed {
+  const total = sum(site, value)
+  if (!isFloat(value)) return total
+  const other = choose(compare(postgres('ZERO_SIGNS', value.node), '=', stringOf('')), integerOf(1))
+  const hasOthers = compare(aggregate(site, 'COUNT', other, false), '>', integerOf(0))
+  return { node: choose(hasOthers, total.node, applySign('-', total, site.translation).node), type: total.type }
+}
+
 function average(site: Site, value: Typed): Typed {
-  const size = { node: aggregate(site, 'COUNT', value.node), type: INT8 }
+  const size = { node: aggregate(site, 'COUNT', toDistinct(site, value)), type: INT8 }
   if (!isFloat(value)) return calculateNumerics('/', sum(site, value), size, site.translation)
   return applyOperator('/', sum(site, { node: value.node, type: FLOAT8 }), size, site.translation)
 }
@@ -131,7 +143,7 @@ function quantifier(isEvery: boolean): Rule {
 export const AGGREGATES = new Map<string, Rule>(
   Object.entries<Rule>({
     count: [0, 1, count, true],
-    sum: [1, 1, sum],
+    sum: [1, 1, signedSum],
     avg: [1, 1, average],
     min: extreme('MIN'),
     max: extreme('MAX'),

@@ -79,13 +79,11 @@ export function applyOperator(
 
 /** A sign keeps the type of its operand, whereas an operator between an integer and a real has a double. */
 export function applySign(operator: '+' | '-', value: Typed, translation: Translation): Typed {
-  const zero = { node: bigintOf(0), type: INT4 }
-  return applyOperator(
-    operator,
-    value.type.kind === 'real' ? cast(zero, value.type, translation) : zero,
-    value,
-    translation,
-  )
+  if (value.type.kind !== 'real' && value.type.kind !== 'double')
+    return applyOperator(operator, { node: bigintOf(0), type: INT4 }, value, translation)
+  // 0 - 0 is not -0.
+  const factor = cast({ node: bigintOf(-1), type: INT4 }, value.type, translation)
+  return operator === '+' ? value : applyOperator('*', factor, value, translation)
 }
 
 export function calculateNumerics(

@@ -8,6 +8,7 @@ import { choose, compare, NULL, plainCast } from '../flink/casts.ts'
 import { addInterval, applyOperator, applySign } from './arithmetic.ts'
 import { ARRAY_FUNCTIONS } from './arrays.ts'
 import { JSON_FUNCTIONS } from './json.ts'
+import { hasFloats } from './signed-zeros.ts'
 import { ARGUMENTS_MAX, literalAt, type Rule, rejectArgument, type Site } from './site.ts'
 import {
   bigintOf,
@@ -97,7 +98,9 @@ function rounding(mode: string, takesPlaces: boolean): Rule {
 function picking(name: string): Rule {
   const translate: Rule[2] = ({ translation }, ...given) => {
     const values = unify(given, translation)
-    return fromSortable(callOf(name, ...values.map((value) => toSortable(value, translation))), values[0]!.type)
+    const { type } = values[0]!
+    const operands = values.map((value) => toSortable(value, translation))
+    return fromSortable(hasFloats(type) ? postgres(name, ...operands) : callOf(name, ...operands), type)
   }
   return [1, ARGUMENTS_MAX, translate]
 }
@@ -199,6 +202,7 @@ function formatTime(site: Site, value: Typed): Typed {
 const absolute: Rule[2] = ({ translation }, value) => {
   const zero = { node: bigintOf(0), type: INT4 }
   const negated = applySign('-', value, translation)
+  if (hasFloats(negated.type)) return { node: postgres('ABS', value.node), type: value.type }
   const [own, least] = unify([value, zero], translation, true)
   const node = choose(compare(own!.node, '<', least!.node), negated.node, coerce(value, negated.type, translation).node)
   return { node, type: negated.type }

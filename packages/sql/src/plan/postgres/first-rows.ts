@@ -1,9 +1,11 @@
-/** Writes DISTINCT ON and LIMIT as the engine's top-N, which finds the next row when one leaves. */
+/** The stages that choose among the rows of a SELECT. DISTINCT ON and LIMIT are the engine's top-N, which finds the next row when one leaves. */
 import { callOf, type Expression, integerOf, type Over } from '../../syntax/expression.ts'
 import { formatExpression } from '../../syntax/format-expression.ts'
+import { isSameExpression } from '../columns.ts'
 import { compare } from '../flink/casts.ts'
 import { allOf } from '../flink/rows.ts'
 import { type Clauses, clausesOver, columnOf, relationOf } from './relations.ts'
+import { listFloats, pickFromGroup, valueOfKey } from './signed-zeros.ts'
 import { TRUE } from './typed.ts'
 
 const ALIAS = 'ranked'
@@ -13,6 +15,25 @@ export interface Stage {
   readonly clauses: Clauses
   /** Rewrites an expression of the user's SELECT so that it uses the columns of this stage. */
   read(value: Expression): Expression
+}
+
+/** Like DISTINCT, but by keys that drop the signs of zeros. The result can read only the `carried` values. */
+export function keepDistinctRows(
+  { clauses, read: readInput }: Stage,
+  carried: readonly Expression[],
+  keys: readonly Expression[],
+): Stage {
+  const all = [...keys, ...carried, ...keys.map(valueOfKey)]
+  const values = new Map(all.map((value) => [formatExpression(value), value]))
+  const texts = [...values.keys()]
+  const column = (value: Expression) => columnOf(ALIAS, texts.indexOf(formatExpression(value)))
+  const input = relationOf(clauses, [...values.values()].map(readInput), ALIAS)
+  const isKey = (value: Expression) => keys.some((key) => isSameExpression(key, value))
+  const floats = listFloats(keys).map(column)
+  return {
+    clauses: clausesOver(input, { groupBy: keys.map(column) }),
+    read: (value) => (isKey(value) ? column(value) : pickFromGroup(column(value), floats)),
+  }
 }
 
 /** Keeps `limit` rows of each partition after the first `offset`. The result can read only the `carried` values. */

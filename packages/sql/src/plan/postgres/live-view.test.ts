@@ -163,6 +163,9 @@ describe('the plan of a live view', () => {
     [`SELECT u.id FROM users u LEFT JOIN ${LARGEST} ON most = score GROUP BY 1, most`, true],
     [`SELECT who AS id FROM users u LEFT JOIN ${COUNTS} ON n = u.id GROUP BY who, n`, false],
     [`SELECT who AS id FROM users u LEFT JOIN ${COUNTS} ON who = u.id GROUP BY who, n`, true],
+    ['SELECT abs(score) AS id FROM users GROUP BY 1', true],
+    ['SELECT DISTINCT ON (score) score AS id, name FROM users', true],
+    ['SELECT u.id FROM users u JOIN (SELECT DISTINCT score FROM users) s USING (score)', true],
     ['SELECT id FROM users UNION SELECT id FROM orders', true],
     ['SELECT id FROM users UNION ALL SELECT id FROM orders', false],
   ])('knows whether id is a key of %s', (query, isKey) => {

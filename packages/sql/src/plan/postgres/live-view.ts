@@ -7,6 +7,7 @@ import type { DatabaseTable, LiveView, ViewRequest } from '../../catalog/live-vi
 import type { Step } from '../../catalog/query-plan.ts'
 import type { Source } from '../../catalog/source.ts'
 import { SqlError } from '../../errors.ts'
+import type { Expression } from '../../syntax/expression.ts'
 import { parsePostgresQuery } from '../../syntax/postgres/parse-query.ts'
 import { type PostgresType, storedTypeOf } from '../../types/postgres-type.ts'
 import type { PlanContext } from '../context.ts'
@@ -20,6 +21,7 @@ import { isKeyColumn } from '../repartition.ts'
 import { UNNAMED } from './item-names.ts'
 import { QueryTranslator, type TranslatedQuery } from './query.ts'
 import { columnName, withNames } from './scope.ts'
+import { toKey } from './signed-zeros.ts'
 import { labelOf, SourceTables, type TableUse } from './source-tables.ts'
 import { postgres, type Translation } from './typed.ts'
 
@@ -100,7 +102,10 @@ function plan(request: ViewRequest, context: PlanContext): PlannedView {
     name: column.name,
     expression: types[index]!.kind === 'duration' ? postgres('TO_INTERVAL', referenceTo(column)) : referenceTo(column),
   }))
-  const rows = withKey(projectRows(computed, withIntervals, planning), keyIndexes, planning)
+  const projected = projectRows(computed, withIntervals, planning)
+  // A lookup of 0 must also find -0.
+  const keys = keyIndexes.map((index) => toKey(referenceTo(projected.columns[index]!), types[index]!))
+  const rows = withKey(projected, keys, planning)
   // A number without a scale of its own is stored with many zeros.
   const items = rows.columns.map((column, index) => {
     const { type } = columns[index]!
@@ -181,8 +186,7 @@ function chooseKey(declared: ViewRequest['key'], { names, grouped, isUnique }: T
   })
 }
 
-function withKey(rows: Rows, indexes: readonly number[], planning: Planning): Rows {
-  const keys = indexes.map((index) => referenceTo(rows.columns[index]!))
+function withKey(rows: Rows, keys: readonly Expression[], planning: Planning): Rows {
   const hasKey = rows.key.length === keys.length && keys.every((node, index) => isKeyColumn(rows.key[index]!, node))
   return hasKey || keys.length === 0 ? rows : regroup(rows, keys, planning)
 }

@@ -13,6 +13,7 @@ import {
 import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import type { Subquery } from '../../syntax/postgres/parse-expression.ts'
 import { parsePostgresQuery, queryOf, selectFrom } from '../../syntax/postgres/parse-query.ts'
+import type { PostgresType } from '../../types/postgres-type.ts'
 import { findColumns } from '../columns.ts'
 import { choose, compare } from '../flink/casts.ts'
 import { allOf } from '../flink/rows.ts'
@@ -20,9 +21,10 @@ import type { Planning } from '../planning.ts'
 import { hasAggregate } from './aggregates.ts'
 import { listConditions, type SelectedRows } from './correlation.ts'
 import { ExpressionTranslator } from './expressions.ts'
-import { clausesOver, columnOf, joinOf, relationOf, selectOf } from './relations.ts'
+import { columnOf, joinOf, relationOf, selectGroups, selectOf } from './relations.ts'
 import { FromScope, type Relation, withNames } from './scope.ts'
 import { type RowLimits, type TranslatedSelect, translateSelect } from './select.ts'
+import { hasFloats } from './signed-zeros.ts'
 import { labelOf, type SourceTables } from './source-tables.ts'
 import { SubqueryJoins, toArrayAggregate } from './subqueries.ts'
 import { checkZone, FALSE, not, requireEquality, TRUE, type Translation, type Typed, unify, warn } from './typed.ts'
@@ -92,10 +94,11 @@ export class QueryTranslator {
       distinctCount: operator ? 0 : distinctCount,
     }
     const isDistinct = distinctCount === selects.length
+    const types = columns.map(([value]) => value!.type)
     return {
-      query: operator ? combine(union, operator, columns.length) : union,
+      query: operator ? combine(union, operator, types) : mergeZeros(union, types),
       names: first.items.map(({ name }) => name),
-      typeAt: (index) => columns[index]![0]!.type,
+      typeAt: (index) => types[index]!,
       isUnique: (indexes) =>
         selects.length === 1 ? first.isUnique(indexes) : isDistinct && indexes.size === columns.length,
       grouped: selects.length === 1 ? first.grouped : isDistinct ? [...columns.keys()] : [],
@@ -278,22 +281,25 @@ function forExistence(query: FlinkQuery): FlinkQuery {
   return { ...unlimited, selects: [{ ...select, isDistinct: false, items }] }
 }
 
+/** The engine's UNION would keep both 0 and -0. */
+function mergeZeros(union: FlinkQuery, types: readonly PostgresType[]): FlinkQuery {
+  const { selects, distinctCount, position } = union
+  if (distinctCount === 0 || !types.some(hasFloats)) return union
+  const query = { ...union, selects: selects.slice(0, distinctCount) as [FlinkSelect], distinctCount: 0 }
+  const merged = selectGroups({ kind: 'subquery', query, alias: 'all', position }, types)
+  return { ...query, selects: [merged, ...selects.slice(distinctCount)] }
+}
+
 /** The last column of `union` says whether a row is from its first branch. */
-function combine(union: FlinkQuery, operator: 'INTERSECT' | 'EXCEPT', width: number): FlinkQuery {
+function combine(union: FlinkQuery, operator: 'INTERSECT' | 'EXCEPT', types: readonly PostgresType[]): FlinkQuery {
   const alias = 'both'
-  const groupBy = Array.from({ length: width }, (_, index) => columnOf(alias, index))
   const countOf = (isOwn: Expression) => callOf('COUNT', choose(isOwn, integerOf(1)))
-  const isFirst = columnOf(alias, width)
+  const isFirst = columnOf(alias, types.length)
   const having = allOf([
     compare(countOf(isFirst), '>', integerOf(0)),
     compare(countOf(not(isFirst)), operator === 'EXCEPT' ? '=' : '>', integerOf(0)),
   ])
-  return queryOf(
-    selectOf(
-      clausesOver({ kind: 'subquery', query: union, alias, position: union.position }, { groupBy, having }),
-      groupBy,
-    ),
-  )
+  return queryOf(selectGroups({ kind: 'subquery', query: union, alias, position: union.position }, types, having))
 }
 
 /** Returns the conditions of WHERE that only AND and OR combine. There, a null is the same as false. */

@@ -5,8 +5,10 @@ import { selectAll } from '../../syntax/flink/parse-query.ts'
 import type { FlinkJoin, FlinkRelation, FlinkSelect } from '../../syntax/flink/tree.ts'
 import { queryOf } from '../../syntax/postgres/parse-query.ts'
 import type { JoinType } from '../../syntax/query.ts'
+import type { PostgresType } from '../../types/postgres-type.ts'
 import { allOf } from '../flink/rows.ts'
 import { columnName } from './scope.ts'
+import { showKeys, toKey } from './signed-zeros.ts'
 import { TRUE } from './typed.ts'
 
 /** A SELECT without its list. */
@@ -30,6 +32,12 @@ export function relationOf(clauses: Clauses, values: readonly Expression[], alia
 
 export function clausesOver(from: FlinkRelation, others?: Partial<Clauses>): Clauses {
   return { ...selectAll(from), joins: [], ...others }
+}
+
+/** Groups the rows of a relation by its first columns, which have the types. */
+export function selectGroups(from: FlinkRelation, types: readonly PostgresType[], having?: Expression): FlinkSelect {
+  const groupBy = types.map((type, index) => toKey(columnOf(from.alias!, index), type))
+  return selectOf(clausesOver(from, { groupBy, having }), showKeys(groupBy))
 }
 
 export function joinOf(type: JoinType, relation: FlinkRelation, conditions: readonly Expression[]): FlinkJoin {

@@ -5,6 +5,7 @@ import { rejectDifference } from '../../syntax/postgres/differences.ts'
 import type { JoinType } from '../../syntax/query.ts'
 import type { PostgresType } from '../../types/postgres-type.ts'
 import { findColumns, splitConjunction } from '../columns.ts'
+import { valueOfKey } from './signed-zeros.ts'
 import { TRUE, type Typed, widerInteger } from './typed.ts'
 
 /** A table or a subquery. The engine's query knows its columns as `c0`, `c1` and so on. */
@@ -295,7 +296,7 @@ function findOne(columns: readonly Visible[], name: string, position: Position |
 }
 
 function plainColumns(nodes: readonly Expression[]): Set<string> {
-  return new Set(nodes.flatMap((node) => (node.kind === 'column' ? idOf(node) : [])))
+  return new Set(nodes.map(valueOfKey).flatMap((node) => (node.kind === 'column' ? idOf(node) : [])))
 }
 
 function indexesIn({ id, relation }: Member, known: ReadonlySet<string>): Set<number> {
@@ -306,8 +307,9 @@ function indexesIn({ id, relation }: Member, known: ReadonlySet<string>): Set<nu
 function listEqualities(condition: Expression | undefined): (readonly [string, string])[] {
   return (condition ? splitConjunction(condition) : []).flatMap((node) => {
     if (node.kind !== 'comparison' || node.operator !== '=') return []
-    if (node.left.kind !== 'column' || node.right.kind !== 'column') return []
-    return [[idOf(node.left), idOf(node.right)] as const, [idOf(node.right), idOf(node.left)] as const]
+    const [left, right] = [valueOfKey(node.left), valueOfKey(node.right)]
+    if (left.kind !== 'column' || right.kind !== 'column') return []
+    return [[idOf(left), idOf(right)] as const, [idOf(right), idOf(left)] as const]
   })
 }
 

@@ -9,10 +9,11 @@ import { hasAggregate, isAggregate } from './aggregates.ts'
 import { alignCollections, listCollections } from './collections.ts'
 import { type Correlation, decorrelate, type SelectedRows } from './correlation.ts'
 import type { ExpressionTranslator } from './expressions.ts'
-import { keepFirstRows, type Stage } from './first-rows.ts'
+import { keepDistinctRows, keepFirstRows, type Stage } from './first-rows.ts'
 import { nameOfItem, UNNAMED } from './item-names.ts'
 import { type Clauses, clausesOver } from './relations.ts'
 import type { FromScope, Item, Relation } from './scope.ts'
+import { hasFloats, listFloats, pickFromGroup, valueOfKey } from './signed-zeros.ts'
 import {
   BOOL,
   requireEquality,
@@ -85,26 +86,32 @@ export function translateSelect(select: FlinkSelect, limits: RowLimits, context:
   checkOrders(parts, isUniqueBy, context)
 
   const texts = items.map(({ node }) => formatExpression(node))
-  const placeOf = (key: Expression) => texts.indexOf(formatExpression(key))
+  const placeOf = (key: Expression) => texts.indexOf(formatExpression(valueOfKey(key)))
   const align = alignCollections(outputs)
   const aligned = outputs.map(align)
+  const { keys, show } = planGroups(groupBy, outputs, rows.scope)
   // In the order of the columns, the groups have the key that a lookup needs.
-  const keys = completeKeys(groupBy, outputs, rows.scope).sort((a, b) => placeOf(a) - placeOf(b))
+  keys.sort((a, b) => placeOf(a) - placeOf(b))
   const whole = parts.isWhole ? new WholeAggregate(rows, aligned, outer) : undefined
   const { correlation, ...base } = whole?.toStage() ?? selectRows(keys, aligned, context)
-  const read = (node: Expression) => partitionWindows(base.read(align(node)), correlation.keys)
+  const read = (node: Expression) => partitionWindows(base.read(show(align(node))), correlation.keys)
   const condition = having && read(having)
+  const mergesZeros = parts.isDistinct && items.some(({ type }) => hasFloats(type))
   const clauses = {
     ...base.clauses,
     position: select.position,
-    isDistinct: parts.isDistinct,
+    isDistinct: parts.isDistinct && !mergesZeros,
     ...(whole ? { where: condition } : { having: condition }),
   }
 
   let stage: Stage = { clauses, read }
-  const typed = isLimited || distinctOn ? items.map((item) => ({ ...item, ...unify([item], translation)[0]! })) : items
+  const typed =
+    isLimited || distinctOn || mergesZeros
+      ? items.map((item) => ({ ...item, ...unify([item], translation)[0]! }))
+      : items
   const sorted = orderBy.map(({ expression }) => expression)
   const carried = [...typed.map(({ node }) => node), ...correlation.keys, ...sorted]
+  if (mergesZeros) stage = keepDistinctRows(stage, carried, [...typed.map(requireEquality), ...correlation.keys])
   const checkTies = (isBroken: boolean, position: Position | undefined) => {
     if (isBroken) return
     if (orderBy.length === 0 && rows.scope.isOrdered) throw rejectDifference('unordered', position)
@@ -236,7 +243,7 @@ function partitionWindows(node: Expression, keys: readonly Expression[]): Expres
 }
 
 function includesAll(values: readonly Expression[], wanted: readonly Expression[]): boolean {
-  return wanted.every((node) => values.some((value) => isSameExpression(value, node)))
+  return wanted.every((node) => values.some((value) => isSameExpression(valueOfKey(value), valueOfKey(node))))
 }
 
 /** Returns true only if no two groups, or rows if there are no groups, are equal in some values. */
@@ -272,15 +279,34 @@ function checkOrders(
       report(keys.length === 0, call.position)
 }
 
-/** Adds the columns that a query may select because it groups by the primary key of their table. */
-function completeKeys(keys: readonly Expression[], outputs: readonly Expression[], scope: FromScope): Expression[] {
-  const texts = new Set(keys.map(formatExpression))
+/** Returns the keys of the engine's groups, and a function that rewrites an output so that it can be computed from those. */
+function planGroups(groupBy: readonly Expression[], outputs: readonly Expression[], scope: FromScope) {
+  const [floats, implied] = [listFloats(groupBy), findImpliedColumns(groupBy, outputs, scope)]
+  if (floats.length === 0) return { keys: [...groupBy, ...implied], show: (node: Expression) => node }
+  // An implied column can be the result of a subquery that depends on the sign of a zero.
+  const picked = new Set([...floats, ...implied].map(formatExpression))
+  const texts = new Set(groupBy.map(formatExpression))
+  const show = (node: Expression): Expression => {
+    const text = formatExpression(node)
+    if (isAggregate(node) || texts.has(text)) return node
+    return picked.has(text) ? pickFromGroup(node, floats) : mapChildren(node, show)
+  }
+  return { keys: [...groupBy], show }
+}
+
+/** Returns the columns that a query may select because it groups by the primary key of their table. */
+function findImpliedColumns(
+  keys: readonly Expression[],
+  outputs: readonly Expression[],
+  scope: FromScope,
+): Expression[] {
+  const texts = new Set(keys.map(valueOfKey).map(formatExpression))
   const isWhole = (node: Expression): node is Expression =>
     node.kind === 'column' || isAggregate(node) || texts.has(formatExpression(node))
   const others = (keys.length === 0 ? [] : outputs)
     .flatMap((node) => findParts(node, isWhole))
     .flatMap((node) => (node.kind === 'column' && !texts.has(formatExpression(node)) ? node : []))
   const stray = others.find((column) => !scope.dependsOnKey(column, keys))
-  if (stray === undefined) return [...keys, ...others]
+  if (stray === undefined) return others
   throw new SqlError('not-grouped', 'This column is neither in GROUP BY nor inside an aggregate.', stray)
 }

@@ -11,6 +11,7 @@ import { nameOfItem } from './item-names.ts'
 import { clausesOver, columnOf, joinOf, relationOf } from './relations.ts'
 import type { FromScope } from './scope.ts'
 import type { TranslatedSelect } from './select.ts'
+import { hasFloats, pickFromGroup } from './signed-zeros.ts'
 import {
   BOOL,
   FALSE,
@@ -68,7 +69,9 @@ export class SubqueryJoins {
     }
     // A part of a transaction can have several rows although no state of the database has, so that must not fail.
     warn(this.#translation, 'severalRows', position)
-    const only = choose(compare(COUNT_ROWS, '=', integerOf(1)), callOf('FLINK.LAST_VALUE', columnOf(INNER, 0)))
+    const column = columnOf(INNER, 0)
+    const any = hasFloats(type) ? pickFromGroup(column, [column]) : callOf('FLINK.LAST_VALUE', column)
+    const only = choose(compare(COUNT_ROWS, '=', integerOf(1)), any)
     return { node: { ...this.#lookUp([node], [only])[0]!, position }, type }
   }
 

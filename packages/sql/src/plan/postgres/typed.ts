@@ -4,7 +4,7 @@ import type { DatabaseFacts } from '../../catalog/live-view.ts'
 import { type Position, SqlError } from '../../errors.ts'
 import { POSTGRES_PREFIX } from '../../functions/postgres/index.ts'
 import { checkJson } from '../../functions/postgres/json.ts'
-import { parseInteger, parseNumeric } from '../../functions/postgres/numbers.ts'
+import { parseDouble, parseInteger, parseNumeric } from '../../functions/postgres/numbers.ts'
 import { convertTime } from '../../functions/postgres/times.ts'
 import { callOf, type Expression, integerOf, type Ordering, stringOf } from '../../syntax/expression.ts'
 import { type CAVEATS, describeCaveat, rejectDifference } from '../../syntax/postgres/differences.ts'
@@ -23,8 +23,9 @@ import {
   storedTypeOf,
   type TimeKind,
 } from '../../types/postgres-type.ts'
-import { BIGINT, DOUBLE, STRING } from '../../types/sql-type.ts'
+import { BIGINT, STRING } from '../../types/sql-type.ts'
 import { choose, compare, NULL, plainCast } from '../flink/casts.ts'
+import { toKey, valueOfKey } from './signed-zeros.ts'
 
 export interface Typed {
   readonly node: Expression
@@ -115,7 +116,10 @@ function readLiteral({ node }: Typed, type: PostgresType, { database }: Translat
   const { kind } = type
   if (kind === 'numeric') return numericLiteral(text)
   if (kind === 'integer') return { node: bigintOf(asLiteral(() => parseInteger(text))), type }
-  if (kind === 'double') return { node: plainCast(numericLiteral(text).node, DOUBLE), type }
+  if (kind === 'double') {
+    asLiteral(() => parseDouble(text))
+    return { node: postgres('TO_DOUBLE', node), type }
+  }
   if (kind === 'text' || kind === 'enum') return { node, type }
   if (isPaddedType(type)) return { node, type: BPCHAR }
   if (isJsonType(type)) return toJsonType(stringOf(asLiteral(() => checkJson(text))), type)
@@ -286,8 +290,7 @@ export function cast(value: Typed, to: PostgresType, translation: Translation): 
   if (isTimeKind(from.kind) && isTimeKind(to.kind)) return toTime(value, to.kind, translation.database.timeZone)
   if (to.kind === 'time' && from.kind.startsWith('timestamp'))
     return { node: postgres('TO_CLOCK', toTime(value, 'timestamp', translation.database.timeZone).node), type: to }
-  if (to.kind === 'double' && from.kind === 'text')
-    return coerce(cast(value, { kind: 'numeric', scale: FREE_SCALE }, translation), to, translation)
+  if (to.kind === 'double' && from.kind === 'text') return { node: postgres('TO_DOUBLE', node), type: to }
   if (isJsonType(to) && (from.kind === 'text' || isJsonType(from)))
     return toJsonType(from.kind === 'text' ? postgres('CHECK_JSON', node) : node, to)
   if (
@@ -328,12 +331,13 @@ export function findLocale(type: PostgresType, { database: { icuLocale } }: Tran
 export function toSortKey(given: Typed, translation: Translation): Pick<Ordering, 'expression' | 'locale'> {
   const [value] = unify([given], translation, true) as [Typed]
   const locale = findLocale(value.type, translation)
-  return { expression: value.type.kind === 'boolean' || locale ? value.node : toSortable(value, translation), locale }
+  const sortable = value.type.kind === 'boolean' || locale ? value.node : toSortable(value, translation)
+  return { expression: toKey(sortable, value.type), locale }
 }
 
 /** Returns the value that a key of ORDER BY stands for. Two rows tie exactly if they are equal in it. */
 export function valueOfSortKey(key: Expression): Expression {
-  return key.kind === 'call' && /\.(TO_SORTABLE|ENUM_POSITION)$/.test(key.name) ? key.arguments[0]! : key
+  return key.kind === 'call' && /\.(TO_SORTABLE|ENUM_POSITION)$/.test(key.name) ? key.arguments[0]! : valueOfKey(key)
 }
 
 export function fromSortable(node: Expression, type: PostgresType): Typed {
@@ -341,10 +345,10 @@ export function fromSortable(node: Expression, type: PostgresType): Typed {
   return { node: type.kind === 'text' ? postgres('FROM_SORTABLE', node) : node, type }
 }
 
-/** Throws unless two values of the type are equal exactly if the engine's values are. */
+/** Returns a key that is the same exactly if two values are equal in PostgreSQL. Throws if the type has none. */
 export function requireEquality({ node, type }: Typed): Expression {
   const scalar = type.kind === 'array' ? type.element : type
   // The values of a character(n) all have the same length.
-  if (scalar.kind !== 'opaque' || scalar.name.startsWith('character')) return node
+  if (scalar.kind !== 'opaque' || scalar.name.startsWith('character')) return toKey(node, type)
   throw rejectDifference('equality', node.position, `Comparing or grouping ${scalar.name} values`)
 }

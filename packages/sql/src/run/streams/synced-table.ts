@@ -18,7 +18,7 @@ import { type KStream, operator, StreamRecord } from '@ottla/streams'
 import { type Change, fromChanges, inOrder } from '@ottla/streams/internal/changes'
 import type { SyncedTable } from '../../catalog/live-view.ts'
 import type { StepOf } from '../../catalog/query-plan.ts'
-import { isEqualValue } from '../../types/compare.ts'
+import { isSameValue } from '../../types/compare.ts'
 import { EvaluationError } from '../../types/evaluation-error.ts'
 import type { Row, Value } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
@@ -153,7 +153,7 @@ class TableCopy {
     // A read has each row whole.
     if (row === undefined && readId !== null) return undefined
     if (row === undefined) throw new DataError('an update lacks a large value of a row that the view does not have')
-    const isSame = old !== null && isEqualValue(old, row)
+    const isSame = old !== null && isSameValue(old, row)
     if (!isSame || seenIn !== readNumber) this.#store.put(storeKey, [readNumber, identity, row])
     return isSame ? undefined : [identity, changeOf(old, row)]
   }

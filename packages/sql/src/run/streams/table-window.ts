@@ -4,7 +4,7 @@ import { operator, StreamRecord } from '@ottla/streams'
 import { type Change, fromChanges, inOrder } from '@ottla/streams/internal/changes'
 import { findGrowingStore, type StepOf } from '../../catalog/query-plan.ts'
 import { compileProjection } from '../../expressions/compile.ts'
-import { isEqualValue } from '../../types/compare.ts'
+import { isSameValue } from '../../types/compare.ts'
 import { comparatorInOrder } from '../../types/sort-order.ts'
 import type { Row, Value } from '../../types/value.ts'
 import type { RunEnvironment } from '../environment.ts'
@@ -121,7 +121,7 @@ class Partitions {
     const results = this.#calls.map((call) => call(sorted))
     for (const [index, [key, [row, emitted]]] of kept.entries()) {
       const next = [...row!, ...results.map((values) => values[index] as Value)]
-      if (isEqualValue(next, emitted)) continue
+      if (isSameValue(next, emitted)) continue
       this.#store.put(key, [row, next])
       yield [key, changeOf(emitted, next)]
     }

@@ -103,6 +103,7 @@ it.each([
   ['substring(name FOR 2)', 'he'],
   ['abs(x::real)::text', '0.1'],
   ['(-x::real)::text', '-0.1'],
+  ['round(-x)::text', '-0'],
   ["extract(year FROM age(now(), DATE '1971-01-01'))::int", 0],
   ["extract(year FROM age(now(), DATE '1969-01-01'))::int", 1],
   ["array_to_string(ARRAY(SELECT id::text FROM t ORDER BY id), ' ')", '10 9'],

@@ -58,7 +58,7 @@ export function compileColumn(type: PostgresType, schema: ConnectSchema): (value
     case 'double':
     case 'real':
       return (value) => {
-        if (Number.isFinite(Number(value))) return Number(value) + 0
+        if (Number.isFinite(Number(value))) return Number(value)
         throw new EvaluationError(`A view cannot hold the number ${Number(value)}.`)
       }
     case 'array': {
