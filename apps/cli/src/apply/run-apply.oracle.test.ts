@@ -1,6 +1,7 @@
 import { findMariadb, findPostgres } from '@ottla/connect-databases/testing'
 import { expect, onTestFinished, test } from 'vitest'
 import { RandomViews, SCHEMA } from '../testing/random-views.ts'
+import { CORNER_CHANGES, CORNER_QUERIES, CORNER_SCHEMA } from '../testing/view-corners.ts'
 import { startViewSite } from '../testing/view-site.ts'
 
 /** For a longer search, set OTTLA_VIEW_SEEDS to a list such as 2,3,4. */
@@ -41,5 +42,33 @@ test.skipIf(!findPostgres() || !findMariadb()).each(SEEDS)(
       await write(30)
     }
     expect(rowCount).toBeGreaterThan(200)
+  },
+)
+
+test.skipIf(!findPostgres() || !findMariadb())(
+  'views equal their queries in PostgreSQL with an aggregate in ORDER BY, USING after a comma, and negative zeros',
+  { tags: 'slow', timeout: 900_000 },
+  async () => {
+    const site = await startViewSite()
+    onTestFinished(() => site.stop())
+    const { from, to } = await site.createDatabases('corners', CORNER_SCHEMA, LOCALES[0])
+    const zeros = 'SELECT d, d::text AS text, count(*) AS n FROM b WHERE x > 10 GROUP BY d'
+    const queries = [zeros, ...CORNER_QUERIES]
+    await site.apply({
+      // Only compact records keep the sign of a stored zero.
+      defaults: 'safe-v2',
+      syncs: { corners: { from } },
+      views: Object.fromEntries(queries.map((query, index) => [`v${index}`, { query, to }])),
+    })
+    const expectAllEqual = async () => {
+      for (const [index, query] of queries.entries()) await site.expectEqual('corners', `v${index}`, query)
+    }
+    await expectAllEqual()
+    const { out, err } = await site.lookUp('SELECT text FROM v0 WHERE d = 0;')
+    expect(out, err).toContain('"-0"')
+    for (const change of CORNER_CHANGES) {
+      await site.postgres.sql('corners', change)
+      await expectAllEqual()
+    }
   },
 )
