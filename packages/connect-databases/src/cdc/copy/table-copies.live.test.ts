@@ -635,6 +635,33 @@ for (const { from, to, plugin, launch, tags, format } of CASES) {
           expect(await queryTexts(target, 'SELECT * FROM harmless')).toHaveLength(2)
         })
 
+        it.each(['e', 'e[]'])('locks no other table while a column of %s still has a replaced enum', async (type) => {
+          const listSpares = () => queryTexts(target, `SELECT 1 FROM pg_type WHERE starts_with(typname, '_ottla_type')`)
+          const createTable = async (name: string) => {
+            await run(source, `CREATE TABLE ${name} (id int PRIMARY KEY, s e); INSERT INTO ${name} VALUES (1, 'a')`)
+            await expectCopy(name)
+          }
+          await run(source, `CREATE TYPE e AS ENUM ('a', 'b'); CREATE TABLE held (id int PRIMARY KEY, s ${type})`)
+          await run(source, 'INSERT INTO held VALUES (1), (2)')
+          await expectCopy('held')
+          await run(source, `ALTER TYPE e RENAME TO o; CREATE TYPE e AS ENUM ('a')`)
+          await run(target, `CREATE TABLE own (LIKE held); INSERT INTO own VALUES (1), (2)`)
+          await run(source, `ALTER TABLE held ALTER s TYPE ${type} USING NULL; DROP TYPE o`)
+          await createTable('u')
+          await expectSame(`SELECT enum_range(${type === 'e' ? 's' : 's[1]'}) FROM held`)
+
+          // A request for a lock on this table would time out, and could make its readers deadlock.
+          const reader = await target.openCursor('SELECT * FROM own')
+          await reader.read(1)
+          await run(source, `CREATE TABLE v (id int PRIMARY KEY, s e); INSERT INTO v VALUES (1, 'a')`)
+          await scene.until(async () => expect(await server.sql(`copy${count}`, 'SELECT s FROM v')).toEqual(['a']))
+          await reader.read(ROW_COUNT)
+          expect(await listSpares()).toHaveLength(1)
+          await run(target, 'DROP TABLE own')
+          await createTable('w')
+          expect(await listSpares()).toEqual([])
+        })
+
         it('closes the gaps of a table that is renamed or dropped', async () => {
           const expectOpen = (...subjects: string[]) =>
             scene.until(() => expect(scene.openGaps.map(({ subject }) => subject)).toEqual(subjects))

@@ -140,12 +140,18 @@ export class TypePlan {
     return `${doubleQuoted(name)} ${this.format(type) ?? 'text'}${sql === undefined ? '' : ` COLLATE ${sql}`}`
   }
 
-  /** Drops the types that have lost their names, once nothing uses them. */
+  /**
+   * Drops the types that have lost their names, once nothing uses them. A DROP that fails would first lock each table and
+   * view that uses the type, and could make their readers deadlock.
+   */
   #dropUnused(): void {
     const { origin, types } = this.#declared
     for (const [name, note] of this.#names) {
       if (note?.origin !== origin || !SPARE_NAME.test(name) || types.some(({ oid }) => oid === note.oid)) continue
-      const block = `BEGIN DROP TYPE IF EXISTS ${this.#quote(name)}; EXCEPTION WHEN dependent_objects_still_exist THEN NULL; END`
+      const uses = `SELECT FROM pg_depend, pg_type t WHERE t.oid = to_regtype(${literal(this.#quote(name))}) AND deptype = 'n'
+        AND (refclassid = 'pg_type'::regclass AND refobjid IN (t.oid, typarray) OR refclassid = 'pg_class'::regclass AND refobjid = typrelid)`
+      const block = `BEGIN IF NOT EXISTS (${uses}) THEN DROP TYPE IF EXISTS ${this.#quote(name)}; END IF;
+        EXCEPTION WHEN dependent_objects_still_exist THEN NULL; END`
       this.statements.push(`DO ${literal(block)}`)
     }
   }
