@@ -88,15 +88,15 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   },
   { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$SEED"'), cores: 0.5, minutes: 15 },
   { name: 'disks', steps: endToEnd('full-disk', 'lost-disk', 'rot') },
-  { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos'), cores: 1 },
+  { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos') },
   {
     name: 'network-threads',
     steps: [...conformance('secure-clients', 'clients --client java'), ...endToEnd('cluster', 'eos')].map(
       (step) => `OTTLA_NETWORK_THREADS=on ${step}`,
     ),
-    cores: 1,
+    cores: 0.8,
   },
-  { name: 'service-faults', steps: endToEnd('sql', 'streams', 'registry', 'connect', 'connectors'), cores: 1 },
+  { name: 'service-faults', steps: endToEnd('sql', 'streams', 'registry', 'connect', 'connectors') },
   ...Object.entries(CORES_OF_JOBS).map(([job, cores]) => ({
     name: `job-${job}`,
     steps: endToEnd(`jobs ${job} --packed`),
@@ -108,7 +108,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0'), minutes: 15 },
   { name: 'job-processor-kafka', steps: endToEnd('jobs processor --kafka 4.2.0'), minutes: 15 },
   { name: 'timers-memory', steps: commandsOf('bench')('streams --only timers --records 1 --rounds 1'), cores: 1.3 },
-  { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', cores: 1, minutes: 10 },
+  { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', cores: 0.8, minutes: 10 },
   {
     name: 'upgrade-services',
     lock: 'old builds',
