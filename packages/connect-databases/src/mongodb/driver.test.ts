@@ -63,3 +63,12 @@ test('fails a large command whose connection times out before the server has rea
   local.emit('timeout')
   expect(await result).toMatchObject({ kind: 'transient' })
 })
+
+test('fails a large command whose connection is reset before the server has read it', async () => {
+  const { ping, remote, local } = await connect()
+  remote.pause()
+  const result = ping('x'.repeat(15_000_000))
+  while (local.writableLength === 0) await setImmediate()
+  remote.resetAndDestroy()
+  expect(await result).toMatchObject({ kind: 'transient' })
+})

@@ -32,16 +32,17 @@ export function loadDriver(): Promise<Driver> {
 }
 
 /**
- * The driver waits for `drain` after a write that the socket did not take, even if that socket closes without an error.
- * A task would then hang for good. After a `drain`, the driver notices the closed connection and fails the command.
+ * The driver waits for `drain` after a write that the socket did not take. If that socket closes without an error, a task
+ * would hang for good, and otherwise it would get the socket's bare error. After a `drain`, the driver notices the closed
+ * connection and fails the command with a network error.
  */
 async function importDriver(): Promise<Driver> {
   const driver = (await import('mongodb')).default
   // @ts-expect-error: the driver has no types for its internal modules
   const { prototype } = (await import('mongodb/lib/cmap/connection.js')).default.Connection
-  const onClose: () => void = prototype.onClose
-  prototype.onClose = function (this: { readonly socket: Socket }) {
-    onClose.call(this)
+  const cleanup: (error: Error) => void = prototype.cleanup
+  prototype.cleanup = function (this: { readonly socket: Socket }, error: Error) {
+    cleanup.call(this, error)
     this.socket.emit('drain')
     // A command that is still being compressed is written later, and must not wait either.
     this.socket.write = () => true
