@@ -16,7 +16,7 @@ export interface ReleaseSuite {
   readonly lock?: string
   /** Runs on the CPU time that the other suites leave. No result of such a suite may depend on its speed. */
   readonly isBackground?: true
-  /** How many cores a step keeps busy when it runs alone: its CPU time divided by its time. The default is 0.65. */
+  /** How many cores a step keeps busy when it runs alone: its CPU time divided by its time. The default is 0.5. */
   readonly cores?: number
   /** A rough time, by which the suite starts early on a machine that has not measured it yet. */
   readonly minutes?: number
@@ -31,16 +31,16 @@ const endToEnd = commandsOf('end-to-end')
 const sim = commandsOf('sim')
 
 const TEST = 'node tools/workspace/test.mjs'
-/** Each of these keeps all cores busy. */
-const NESTED = { lock: 'cores', inputs: 'own', cores: 1.8, minutes: 10 } as const
+/** Each of these starts as many tests as the cores allow, but its last files leave some idle. */
+const NESTED = { lock: 'cores', inputs: 'own', cores: 1.3, minutes: 10 } as const
 const CORES_OF_JOBS = {
-  service: 0.35,
+  service: 0.3,
   processor: 0.65,
-  queue: 0.35,
+  queue: 0.3,
   replica: 0.5,
   'live-view': 0.65,
   archive: 0.65,
-  cluster: 1,
+  cluster: 0.8,
   integration: 0.45,
 }
 const RECORDINGS = 'tools/conformance/recordings'
@@ -107,7 +107,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   // When the only broker restarts, Kafka 4.3 and 4.4 can drop a transaction's marker (KAFKA-20734), which stalls a query.
   { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0'), minutes: 15 },
   { name: 'job-processor-kafka', steps: endToEnd('jobs processor --kafka 4.2.0'), minutes: 15 },
-  { name: 'timers-memory', steps: commandsOf('bench')('streams --only timers --records 1 --rounds 1'), cores: 1.3 },
+  { name: 'timers-memory', steps: commandsOf('bench')('streams --only timers --records 1 --rounds 1'), cores: 0.8 },
   { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', cores: 0.8, minutes: 10 },
   {
     name: 'upgrade-services',
@@ -119,18 +119,19 @@ export const releaseSuites: readonly ReleaseSuite[] = [
       'upgrade-platform --from 0.4.0',
       'upgrade-platform --from 0.5.0',
       'upgrade-platform --from 0.6.0',
-      'sql-upgrade 0.2.0',
-      'sql-upgrade 0.3.0',
-      'sql-upgrade 0.4.0',
-      'sql-upgrade 0.5.0',
-      'sql-upgrade 0.6.0',
     ),
+  },
+  {
+    name: 'upgrade-sql',
+    lock: 'old builds',
+    cores: 0.25,
+    steps: [2, 3, 4, 5, 6].flatMap((minor) => endToEnd(`sql-upgrade 0.${minor}.0`)),
   },
   {
     name: 'platforms',
     steps: ['node tools/workspace/try-platform.mjs here macos wine arm64'],
     inputs: 'code',
-    cores: 1.3,
+    cores: 1,
   },
   { name: 'deploy', steps: endToEnd('deploy', 'compose-files tools/end-to-end/compose-files'), inputs: 'code' },
   {

@@ -39,7 +39,7 @@ const BACKGROUND_TIMEOUT_MS = 6 * 3_600_000
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const
 /** The estimate for a step that has never run on this machine, unless its suite has one. */
 const USUAL_STEP_SECONDS = 120
-const USUAL_CORES = 0.65
+const USUAL_CORES = 0.5
 const LINES_SHOWN = 100
 
 /** Runs `.ci/install`, and returns the environment in which the tests find its servers. */

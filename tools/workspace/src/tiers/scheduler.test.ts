@@ -39,9 +39,9 @@ it('lets other jobs pass one whose lock is held', async () => {
 })
 
 it('starts a waiting job with a higher priority first', async () => {
-  const { state, after } = start(['a', 'b', 'c!', 'd!'], { capacity: 1, max: 4 })
+  const { state, after } = start(['a!', 'b', 'c!', 'd!'], { capacity: 1, max: 4 })
   state.hasRoom = true
-  expect(await after(3)).toEqual(['a', 'c!', 'd!', 'b'])
+  expect(await after(3)).toEqual(['a!', 'c!', 'd!', 'b'])
 })
 
 it('fills the capacity by weight, and runs a job that is heavier than all of it alone', async () => {
@@ -49,4 +49,11 @@ it('fills the capacity by weight, and runs a job that is heavier than all of it 
   expect(await after(1)).toEqual(['a', 'd'])
   for (const finish of state.running.values()) finish()
   expect(await after(1)).toEqual(['b'])
+})
+
+it('does not let light jobs keep the one with the highest priority waiting', async () => {
+  const { state, after } = start(['a!', 'b', 'c!', 'd'], { capacity: 2, max: 9 }, { 'c!': 2 })
+  expect(await after(1)).toEqual(['a!', 'b'])
+  state.running.get('a!')!()
+  expect(await after(1)).toEqual(['b', 'c!'])
 })

@@ -1,7 +1,7 @@
 import { cpus, freemem } from 'node:os'
 
 export interface Limits {
-  /** Jobs start at once while their weights add up to no more than this. A single job always runs. */
+  /** Jobs start at once while their weights add up to no more than this. The job with the highest priority always runs. */
   readonly capacity: number
   /** The largest number of jobs that idle cores can lead to. */
   readonly max: number
@@ -43,7 +43,7 @@ export class Scheduler {
   constructor(limits: Limits, hasRoom = watchLoad(limits.idleCores)) {
     this.#limits = limits
     this.#timer = setInterval(() => {
-      if (hasRoom() && this.#running.size < limits.max) this.#startNext(Number.POSITIVE_INFINITY)
+      if (hasRoom() && this.#running.size < limits.max) this.#startNext(() => true)
     }, limits.periodMs)
   }
 
@@ -68,14 +68,17 @@ export class Scheduler {
   }
 
   #fill(): void {
-    const used = this.#running.values().reduce((sum, { weight }) => sum + weight, 0)
-    if (this.#startNext(used === 0 ? Number.POSITIVE_INFINITY : this.#limits.capacity - used)) this.#fill()
+    const running = [...this.#running]
+    const room = running.reduce((left, { weight }) => left - weight, this.#limits.capacity)
+    // Light jobs would otherwise take the room that a heavy one needs, one after the other.
+    const isFirst = (job: Job) => running.every(({ priority }) => priority < job.priority)
+    if (this.#startNext((job) => job.weight <= room || isFirst(job))) this.#fill()
   }
 
-  #startNext(weightMax: number): boolean {
+  #startNext(mayStart: (job: Job) => boolean): boolean {
     const held = [...this.#running].map(({ lock }) => lock)
     const index = this.#waiting.findIndex(
-      ({ lock, weight }) => weight <= weightMax && (lock === undefined || !held.includes(lock)),
+      (job) => mayStart(job) && (job.lock === undefined || !held.includes(job.lock)),
     )
     if (index < 0) return false
     const job = this.#waiting.splice(index, 1)[0]!
