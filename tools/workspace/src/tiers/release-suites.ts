@@ -37,7 +37,7 @@ const CORES_OF_JOBS = {
   service: 0.3,
   processor: 0.65,
   queue: 0.3,
-  replica: 0.5,
+  replica: 0.7,
   'live-view': 0.65,
   archive: 0.65,
   cluster: 0.8,
@@ -86,7 +86,7 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     steps: [1, 2, 3, 4].flatMap((part) => sim(`sweep --cpu 10m --jobs 1 --from "${part}$SEED"`)),
     isBackground: true,
   },
-  { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$SEED"'), cores: 0.5, minutes: 15 },
+  { name: 'replication', steps: endToEnd('replication --minutes 15 --seed "$SEED"'), cores: 0.6, minutes: 15 },
   { name: 'disks', steps: endToEnd('full-disk', 'lost-disk', 'rot') },
   { name: 'broker-faults', steps: endToEnd('cluster', 'kill', 'quorum', 'grow', 'eos') },
   {
@@ -105,8 +105,8 @@ export const releaseSuites: readonly ReleaseSuite[] = [
   })),
   { name: 'job-service-kafka', steps: endToEnd('jobs service --kafka 4.4.0'), minutes: 15 },
   // When the only broker restarts, Kafka 4.3 and 4.4 can drop a transaction's marker (KAFKA-20734), which stalls a query.
-  { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0'), minutes: 15 },
-  { name: 'job-processor-kafka', steps: endToEnd('jobs processor --kafka 4.2.0'), minutes: 15 },
+  { name: 'job-live-view-kafka', steps: endToEnd('jobs live-view --kafka 4.2.0'), cores: 1.2, minutes: 15 },
+  { name: 'job-processor-kafka', steps: endToEnd('jobs processor --kafka 4.2.0'), cores: 1.2, minutes: 15 },
   { name: 'timers-memory', steps: commandsOf('bench')('streams --only timers --records 1 --rounds 1'), cores: 0.8 },
   { name: 'upgrade-brokers', steps: endToEnd('upgrade'), lock: 'old builds', cores: 0.8, minutes: 10 },
   {
@@ -139,7 +139,6 @@ export const releaseSuites: readonly ReleaseSuite[] = [
     // One step, because a reused build would leave the images of whichever commit was built last.
     steps: [endToEnd('build-images --base "$INPUT"', 'deploy --images').join(' && ')],
     needs: 'base-image',
-    cores: 1,
     inputs: 'code',
   },
   { name: 'soak', steps: endToEnd('soak --minutes 20 --collect'), cores: 0.15, minutes: 20 },
