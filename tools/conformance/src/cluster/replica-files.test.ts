@@ -1,4 +1,5 @@
 // @module-tag conformance
+import { execFileSync, spawn } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { temporaryDirectory } from '@ottla/platform/testing'
@@ -43,6 +44,17 @@ it('finds where two replicas diverge', () => {
     expect.stringContaining('one and other: other batches at offset 1'),
   ])
   expect(byteDifferences(one, replica('short', [written(0, 'a', '1')]))).toEqual(['one and short: end at 2 and 1'])
+})
+
+it.skipIf(process.platform === 'win32')('reads a replica again if compaction merges its segments meanwhile', () => {
+  const cwd = join(folder, 'data', 't-0')
+  mkdirSync(cwd, { recursive: true })
+  writeFileSync(join(cwd, '1.log'), written(1, 'b', '2'))
+  writeFileSync(join(cwd, 'merged'), Buffer.concat([written(0, 'a', '1'), written(1, 'b', '2')]))
+  // The pipe holds the reader in the first segment until the merge has ended.
+  execFileSync('mkfifo', ['0.log'], { cwd })
+  spawn('sh', ['-c', 'exec 3>0.log; rm 1.log; mv merged 0.log'], { cwd })
+  expect([...readReplica('one', folder, 't', 0).batches.keys()]).toEqual([0, 1])
 })
 
 it('finds the latest value of each key, ignoring aborted, open and deleted records', async () => {

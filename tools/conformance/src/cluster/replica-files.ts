@@ -14,15 +14,24 @@ export function readReplica(broker: string, folder: string, topic: string, parti
   const path = join(folder, 'data', `${topic}-${partition}`)
   const found = new Map<number, Uint8Array>()
   let end = 0
-  const names = existsSync(path) ? readdirSync(path).filter((name) => name.endsWith('.log')) : []
-  for (const name of names.sort()) {
-    const bytes = readFileSync(join(path, name))
+  for (const bytes of readSegments(path)) {
     for (const batch of batches(bytes)) {
       found.set(batch.baseOffset, bytes.subarray(batch.position, batch.position + batch.sizeBytes))
       end = batch.lastOffset + 1
     }
   }
   return { broker, batches: found, end }
+}
+
+/** Starts again if a listed segment is gone, because the running broker has compacted it into an earlier one. */
+function readSegments(path: string, attemptsLeft = 5): Buffer[] {
+  const names = existsSync(path) ? readdirSync(path).filter((name) => name.endsWith('.log')) : []
+  try {
+    return names.sort().map((name) => readFileSync(join(path, name)))
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT' || attemptsLeft === 1) throw error
+    return readSegments(path, attemptsLeft - 1)
+  }
 }
 
 /** Lists the byte differences between two replicas. */
