@@ -69,7 +69,8 @@ export class TestRun {
     const vitest = await createVitest(
       'test',
       { root, watch: true, maxWorkers: 1, isolate: true, cache: false, disableConsoleIntercept: true, reporters: [{}] },
-      { server: { watch: null } },
+      // Vitest replaces `watch: null`, and would then watch every file of the workspace.
+      { server: { watch: { ignored: () => true } } },
     ).finally(() => Object.assign(process.env, { OTTLA_TEST_COMPILED }))
     const run = new TestRun(vitest, mutations, slackMs)
     const { config } = vitest.getRootProject()
