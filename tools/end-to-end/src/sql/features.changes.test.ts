@@ -56,7 +56,7 @@ test.skipIf(findPostgres() === undefined).for(Object.entries(CONVERTERS))(
       CREATE TABLE orders (id bigint PRIMARY KEY, customer_id bigint, amount ${amountType} NOT NULL, placed_at timestamptz NOT NULL);
       INSERT INTO customers SELECT n, chr(65 + n % 9) FROM generate_series(1, 60) n;
       INSERT INTO orders SELECT n, n % 70, n * 1.37 - 500, '1990-06-01 12:00:00.123456Z'::timestamptz + n * interval '6 days' FROM generate_series(1, 2000) n`)
-    const { code } = readCodeBlocks(workspaceFolder()).find(({ page }) => page === 'docs/sql/flink-joins.md')!
+    const { code } = readCodeBlocks(workspaceFolder(), (page) => page === 'docs/sql/flink-joins.md')[0]!
     await sql.execute(code.replaceAll('debezium-json', format))
     await worker.put('shop', {
       'connector.class': 'io.debezium.connector.postgresql.PostgresConnector',
