@@ -11,7 +11,9 @@ import { TableBlockedError, TableMismatchError } from './table-mismatch.ts'
 const events = (summary: string) =>
   summary.split(' ').map((word, offset) => {
     const [op = '', topic = '', table = topic] = word.split(':')
-    const headers = op === 'table' || op === 'drop' ? [replacementHeader({ scope: op, keyNames: [] })] : []
+    const scope = op === 'first' ? 'table' : op
+    const headers =
+      scope === 'table' || scope === 'drop' ? [replacementHeader({ scope, isFirst: op === 'first', keyNames: [] })] : []
     const value = { op: op === 'c' ? op : 't', after: {}, source: { connector: 'postgresql', table } }
     return sinkRecord({ topic, offset, headers, value })
   })
@@ -59,6 +61,32 @@ it.each([
     }
     expect([tables.get('users'), context.gaps.map((gap) => gap.split(' ')[0])]).toEqual([rows, codes])
   }
+})
+
+it.each([
+  { drop: 'arrives', late: 'drop:users', afterMs: 30_000, rows: [2], codes: [] },
+  { drop: 'does not come', late: 'c:orders', afterMs: 60_000, rows: [0], codes: ['TABLE_STOPPED'] },
+])("lets a new table wait for the drop of its target's owner, which $drop", async ({ late, afterMs, rows, codes }) => {
+  const [context, { tables, writer }] = [testContext(), createTarget()]
+  const core = new CopyCore(context, { stopsTables: true })
+  const records = events('c:users first:Users c:Users')
+  await core.write(records, writer)
+  expect([tables.get('users'), context.gaps]).toEqual([[0], []])
+  context.time.ms += afterMs
+  await core.write(events(late), writer)
+  await core.write(records.slice(1), writer)
+  expect([tables.get('users'), context.gaps.map((gap) => gap.split(' ')[0])]).toEqual([rows, codes])
+})
+
+it('closes the gap of a table that has collided, when the source drops or renames it', async () => {
+  const closed: string[] = []
+  const closeGaps = async ({ subjects }) => void closed.push(...subjects)
+  const [core, { tables, writer }] = [
+    new CopyCore({ ...testContext(), closeGaps }, { stopsTables: true }),
+    createTarget(),
+  ]
+  await core.write(events('c:users table:Users drop:Users'), writer)
+  expect([tables.get('users'), core.stopped.has('Users'), closed]).toEqual([[0], false, ['Users', 'Users-0']])
 })
 
 it.each([

@@ -11,7 +11,7 @@ import { MissingRows } from './missing-rows.ts'
 import { endsRead, findReadStep } from './read-steps.ts'
 import { readAlteredLayout, readReplacement } from './replacement.ts'
 import type { StoppedTopics } from './stopped-topics.ts'
-import { TableBlockedError } from './table-mismatch.ts'
+import { NameCollisionError, TableBlockedError } from './table-mismatch.ts'
 import type { Target, TargetOwners } from './target-owners.ts'
 import { WaitingTopics } from './waiting-topics.ts'
 
@@ -56,6 +56,8 @@ export interface CopyOptions extends CopyRuleOptions {
 
 /** The start and the end of a read take many statements. After this time, a batch lets the other tables' changes go first. */
 const CHANGING_MS_MAX = 1000
+/** Topics overtake each other, so a new table waits this long for the drop of an old one that has its target. */
+const COLLISION_WAIT_MS = 60_000
 
 /** Applies batches to one target that stores them at once, and whose positions are those of the sink's group. */
 export class CopyCore {
@@ -214,7 +216,12 @@ export class CopyCore {
 
   async #claim(name: string, record: SinkRecord, change: Change, writer: CopyWriter): Promise<void> {
     const target = await writer.targets!.locate(record, change)
-    if (await this.owners.claim(name, target, record, change)) await this.#apply(record, change, writer)
+    const isOwner = await this.owners.claim(name, target, record, change).catch((error: unknown) => {
+      const mayWait = error instanceof NameCollisionError && writer.replace !== undefined && change.replacement?.isFirst
+      if (!mayWait || this.waiting.status.measureWaitMs(record.originalTopic) >= COLLISION_WAIT_MS) throw error
+      throw new TableBlockedError(error.message, { isBrief: true })
+    })
+    await (isOwner ? this.#apply(record, change, writer) : this.#resume(record, change))
   }
 
   #apply(record: SinkRecord, change: Change, writer: CopyWriter): void | Promise<void> {
@@ -222,11 +229,16 @@ export class CopyCore {
     if (replacement === undefined || writer.replace === undefined) return writer.add(record, change)
     // A stopped table may have missed a change of its columns.
     const scope = replacement.scope === 'rows' && this.stopped?.covers(record) ? 'table' : replacement.scope
-    return writer.replace(record, { ...change, replacement: { ...replacement, scope } }).then(async () => {
-      if (this.stopped?.has(record.originalTopic)) await this.waiting.finish(record)
-      await this.stopped?.resume(record)
-      if (scope === 'drop') await this.#rules.closeGapsOfDropped(record)
-    })
+    return writer
+      .replace(record, { ...change, replacement: { ...replacement, scope } })
+      .then(() => this.#resume(record, change))
+  }
+
+  /** Ends the stop of a table that has been replaced or dropped. */
+  async #resume(record: SinkRecord, { replacement }: Change): Promise<void> {
+    if (this.stopped?.has(record.originalTopic)) await this.waiting.finish(record)
+    await this.stopped?.resume(record)
+    if (replacement?.scope === 'drop') await this.#rules.closeGapsOfDropped(record)
   }
 }
 

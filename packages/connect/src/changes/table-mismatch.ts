@@ -3,6 +3,9 @@ import { ConnectError } from '@ottla/connect-data'
 /** The target has to change. Valid records would fail too, so none is skipped. */
 export class TableMismatchError extends ConnectError {}
 
+/** The target is the copy of another source table. */
+export class NameCollisionError extends TableMismatchError {}
+
 /** The copy lacks rows that only another read of the source can bring back. */
 export class IncompleteCopyError extends TableMismatchError {}
 

@@ -17,6 +17,12 @@ export class TableWaits {
     return [...this.#sinceMs.keys()]
   }
 
+  /** Returns the time since the table's first failed attempt, or 0 if it does not wait. */
+  measureWaitMs(table: string): number {
+    const nowMs = this.#context.platform.clock.monotonicMs()
+    return nowMs - (this.#sinceMs.get(table) ?? nowMs)
+  }
+
   /** Call it after each attempt that fails. */
   add(table: string, reason: string): void {
     const nowMs = this.#context.platform.clock.monotonicMs()

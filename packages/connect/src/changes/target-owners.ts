@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { TaskContext } from '../define/connector.ts'
 import type { SinkRecord } from '../record.ts'
 import type { Change } from './change.ts'
-import { TableMismatchError } from './table-mismatch.ts'
+import { NameCollisionError } from './table-mismatch.ts'
 
 /** A table, collection or index. */
 export interface Target {
@@ -48,7 +48,7 @@ export class TargetOwners {
     return change.kind !== 'truncate' && (this.#admitted.get(name)?.has(tableOf(change)) ?? false)
   }
 
-  /** Throws a TableMismatchError if another table owns the target. Returns false for the drop of a table without a copy. */
+  /** Throws a NameCollisionError if another table owns the target. Returns false for the drop of a table without a copy. */
   async claim(name: string, target: Target, record: SinkRecord, change: Change): Promise<boolean> {
     const table = tableOf(change)
     if (table === '') this.#claimPlain(name, target)
@@ -122,9 +122,9 @@ function tableOf({ source }: Change): string {
   return name ? `${source!.db ? `${source!.db}.` : ''}${source!.schema ? `${source!.schema}.` : ''}${name}` : ''
 }
 
-function collisionError(id: string, { table }: Owner, owner: Owner | undefined): TableMismatchError {
+function collisionError(id: string, { table }: Owner, owner: Owner | undefined): NameCollisionError {
   const other = owner === undefined ? 'a table whose name differs in case' : `the copy of ${owner.table}`
-  return new TableMismatchError(
+  return new NameCollisionError(
     `the copy of ${table} would overwrite ${id}, which is ${other}. Rename or exclude ${table}, or drop ${id} in the target if it is no longer needed`,
   )
 }

@@ -61,7 +61,9 @@ describe.skipIf(isMissing('PostgreSQL') || isMissing('SQLite'))(
       scene.until(async () => {
         const { fields, rows } = await sql(`SELECT * FROM ${table}`)
         const names = fields.map(({ name }) => name)
-        const columns = await target.sql(`SELECT name FROM pragma_table_info('${table}') WHERE name <> '_ottla_row'`)
+        const columns = await target.sql(
+          `SELECT name FROM pragma_table_info('${table.replaceAll('"', '')}') WHERE name <> '_ottla_row'`,
+        )
         expect(columns.sort()).toEqual([...names].sort())
         const expected = rows.map((row) => row.map((cell) => cell ?? 'NULL').join('|'))
         expect((await target.sql(`SELECT ${names} FROM ${table}`)).sort()).toEqual(expected.sort())
@@ -381,13 +383,31 @@ describe.skipIf(isMissing('PostgreSQL') || isMissing('SQLite'))(
         await scene.start()
         await sql('CREATE TABLE "T" (other int PRIMARY KEY); INSERT INTO "T" VALUES (7)')
         await scene.until(() => expect(scene.countReads('T')).toBe(1))
+        scene.skippedMs += 60_000
+        await scene.until(() => expect(scene.worker.gaps).toHaveLength(1))
         expect(scene.worker.gaps).toEqual([expect.stringContaining('shop.public.T would overwrite t')])
         await sql('ALTER TABLE "T" RENAME TO u; INSERT INTO t VALUES (3)')
         await expectCopy('u')
         await scene.until(() => expect(scene.countReads('T')).toBe(2))
         await expectCopy()
+        expect(scene.openGaps).toEqual([])
       },
     )
+
+    it.each([
+      'DROP TABLE t; CREATE TABLE "T" (other int PRIMARY KEY); INSERT INTO "T" VALUES (7)',
+      'ALTER TABLE t RENAME TO "T"',
+    ])("gives a new table the name of an old copy, if the old table's topic is behind: %s", async (migration) => {
+      await start()
+      await expectCopy()
+      scene.delayed.add('t')
+      await sql(migration)
+      await scene.until(() => expect(scene.stateOf('T')?.state).toBe('streaming'))
+      scene.delayed.clear()
+      await sql('INSERT INTO "T" VALUES (8)')
+      await expectCopy('"T"')
+      expect(scene.worker.gaps).toEqual([])
+    })
 
     it('gives tables whose names have no ASCII letters a topic each, also after restarts', async () => {
       await start()
