@@ -91,8 +91,9 @@ function listGlobalAndOutputTopics({ topology, planner }: Instance): Set<string>
 
 /** A reset without the topology has only names and committed offsets to go by, so only the application can know this. */
 export function warnOfInternalNames(instance: Instance): void {
+  const { applicationId, stagingTopic } = instance.settings
   for (const topic of listGlobalAndOutputTopics(instance))
-    if (listStreamsOwners(topic).includes(instance.settings.applicationId))
+    if (topic !== stagingTopic && listStreamsOwners(topic).includes(applicationId))
       instance.logger.warn(
         { topic },
         'a global or output topic is named like an internal one, so ottla streams reset can delete it: rename it, or use reset() of KafkaStreams',

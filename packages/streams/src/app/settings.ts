@@ -87,9 +87,15 @@ export interface StreamsOptions
   readonly pipeline?: Pipeline | undefined
   /** Where the producers of the input topics put their keys. The default is the partitioner of the Java client. */
   readonly keyPlacement?: KeyPlacement | undefined
+  /**
+   * An output topic that is named like an internal one on purpose, because it must end with the application.
+   * @internal
+   */
+  readonly stagingTopic?: string | undefined
 }
 
 export interface AppSettings extends ConfigOf<typeof settingTable>, Pick<StreamsOptions, 'pipeline' | 'keyPlacement'> {
+  readonly stagingTopic: string | undefined
   readonly applicationId: string
   readonly task: TaskSettings
   readonly isExactlyOnce: boolean
@@ -117,6 +123,7 @@ const otherOptionNames = [
     'disk',
     'pipeline',
     'keyPlacement',
+    'stagingTopic',
     'closeWindowsWhenQuietFor',
     ...taskOptionNames,
     ...listenerNames,
@@ -175,6 +182,7 @@ function parse(options: StreamsOptions, policy: FailurePolicy): AppSettings {
     applicationId: options.applicationId,
     pipeline: options.pipeline,
     keyPlacement: options.keyPlacement,
+    stagingTopic: options.stagingTopic,
     task: {
       ...defaultTaskSettings,
       cacheMaxBytes: config.statestoreCacheMaxBytes ?? defaultTaskSettings.cacheMaxBytes,

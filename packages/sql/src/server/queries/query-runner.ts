@@ -362,7 +362,8 @@ export class QueryRunner {
     const options = toStreamsOptions(this.#context, { ...application, inputIds: this.#inputIds })
     const storeGaps = () => gaps.storeAll(this.#query.id)
     const listeners = { onStateChange, onGap, storeGaps, confirmAssignment: () => this.#confirmAssignment() }
-    const app = new KafkaStreams(topology, { ...options, pipeline, ...listeners })
+    const stagingTopic = stagingTopicOf(application.settings, this.#query.id)
+    const app = new KafkaStreams(topology, { ...options, pipeline, stagingTopic, ...listeners })
     this.current = { app, topology, table }
     this.update(this.#query)
     await app.start()

@@ -1,5 +1,6 @@
 // @module-tag slow
 import { succeeded } from '@ottla/client'
+import { defineLogger } from '@ottla/platform'
 import { expect, test } from 'vitest'
 import { SimulatedService } from '../../testing/simulated-service.ts'
 
@@ -64,6 +65,20 @@ test.each(['safe-v1', 'compatible'])(
       expect((await sql.client.admin.topics.list()).filter(({ name }) => name.includes('Rebuild'))).toEqual([])
     }, `SET 'defaults'='${name}';`),
 )
+
+test('a rebuild logs no warning', () => {
+  const warnings: string[] = []
+  const logger = defineLogger({
+    isEnabled: (level) => level === 'warn',
+    write: (_level, _fields, message) => void warnings.push(message),
+  })
+  return run(async (sql) => {
+    await sql.start('one', {}, { logger })
+    await sql.execute(REBUILD)
+    await reach(sql, undefined)
+    expect(warnings).toEqual([])
+  })
+})
 
 test.each(['building', 'draining', 'serving', 'copying', 'closing'])(
   'a rebuild survives a crash in the phase %s',
