@@ -1,11 +1,11 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { cacheFolder, lastLines, runProgram } from '@ottla/rig'
+import { cacheFolder, lastLines, runProgram, ToolError } from '@ottla/rig'
 
 interface Peer {
   readonly packageName: string
   readonly version: string
-  /** The optional peer dependencies that it needs, with their versions. */
+  /** The optional dependencies that it needs, with their versions. */
   readonly peers?: readonly string[]
   /** Compiles the native code of a package that has none prebuilt on npm. */
   readonly build?: (packageFolder: string) => Promise<void>
@@ -14,8 +14,13 @@ interface Peer {
 /** The third-party clients, by the name of their driver. */
 const peers: Readonly<Record<string, Peer>> = {
   kafkajs: { packageName: 'kafkajs', version: '2.2.4' },
-  platformatic: { packageName: '@platformatic/kafka', version: '2.15.0' },
-  'kafka-crab-js': { packageName: 'kafka-crab-js', version: '5.0.0' },
+  platformatic: { packageName: '@platformatic/kafka', version: '2.20.0' },
+  // Its native code asks for Node.js 24, so npm would leave that optional package out.
+  'kafka-crab-js': {
+    packageName: 'kafka-crab-js',
+    version: '5.0.0',
+    peers: [`kafka-crab-js-${process.platform}-${process.arch}${process.platform === 'linux' ? '-gnu' : ''}@5.0.0`],
+  },
   confluent: { packageName: '@confluentinc/kafka-javascript', version: '1.9.1', build: buildWithLibrdkafka },
 }
 
@@ -24,8 +29,8 @@ const LIBRDKAFKA = 'librdkafka=2.14'
 const STEP_MS_MAX = 600_000
 
 /**
- * Installs the peer clients in the cache, once per Node version because some have native code. A client that fails to
- * install or load is reported and skipped. Returns the project directory of each usable client, by name.
+ * Installs the peer clients in the cache, once per Node version because some have native code. Returns the project
+ * directory of each client, by name.
  */
 export async function installPeers(isWanted: (name: string) => boolean): Promise<Map<string, string>> {
   const folders = new Map<string, string>()
@@ -33,7 +38,9 @@ export async function installPeers(isWanted: (name: string) => boolean): Promise
     try {
       folders.set(name, await installPackage(name, peer))
     } catch (error) {
-      process.stderr.write(`no rows with ${peer.packageName} on Node ${process.version}: ${(error as Error).message}\n`)
+      // A ratio to the best other client would be too high without this one.
+      const problem = `${peer.packageName} does not work on Node.js ${process.version}: ${(error as Error).message}`
+      throw new ToolError(`${problem}. Use --clients to leave it out`)
     }
   }
   return folders

@@ -34,7 +34,7 @@ export const queueColumns: readonly Column[] = [
   { measure: 'serverMb', title: 'server MB', digits: 0, better: 'less' },
 ]
 
-const BULLMQ = { packageName: 'bullmq', version: '6.9.0', peers: ['ioredis@6.2.0'] }
+const BULLMQ = { packageName: 'bullmq', version: '6.9.14', peers: ['ioredis@6.2.0'] }
 /** With these, Redis too has written a job to the operating system before it confirms it, and so survives `kill -9`. */
 const REDIS_FLAGS = ['--bind', '127.0.0.1', '--appendonly', 'yes', '--appendfsync', 'everysec', '--save', '']
 
