@@ -16,7 +16,7 @@ export interface ReleaseSuite {
   readonly lock?: string
   /** Runs on the CPU time that the other suites leave. No result of such a suite may depend on its speed. */
   readonly isBackground?: true
-  /** How many cores a step keeps busy when it runs alone: its CPU time divided by its time. The default is 0.5. */
+  /** An estimate of the cores that a step keeps busy, from its CPU time divided by its time. */
   readonly cores?: number
   /** A rough time, by which the suite starts early on a machine that has not measured it yet. */
   readonly minutes?: number
@@ -50,6 +50,7 @@ function listMixedSuites(version: string): ReleaseSuite[] {
   const quorums = [0, 1, 2, 3].map((count) => ({
     name: `quorum-${version}-${count}`,
     steps: conformance(`quorum --only '${count} kafka ${version}'`),
+    cores: 0.8,
     minutes: 5,
   }))
   const clusters = [1, 2].map((count) => ({
