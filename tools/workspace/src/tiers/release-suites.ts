@@ -61,6 +61,7 @@ function listMixedSuites(version: string): ReleaseSuite[] {
   const migrations = ['by reassignment', 'in place'].map((way) => ({
     name: `migrate-${version}-${way.replace(' ', '-')}`,
     steps: conformance(`cluster --only 'from kafka ${version} to ottla and back, ${way}'`),
+    cores: 0.8,
   }))
   return [...quorums, ...clusters, ...migrations]
 }
