@@ -55,14 +55,20 @@ test('fails a command whose connection closes while it is compressed', async () 
   expect(await ping('x'.repeat(1_000_000))).toMatchObject({ kind: 'transient' })
 })
 
-test.for([
-  { event: 'times out', cause: ({ local }) => local.emit('timeout') },
-  { event: 'is reset', cause: ({ remote }) => remote.resetAndDestroy() },
-])('fails a large command whose connection $event before the server has read it', async ({ cause }) => {
+test('fails a large command whose connection times out before the server has read it', async () => {
   const { ping, remote, local } = await connect()
   remote.pause()
   const result = ping('x'.repeat(15_000_000))
   while (local.writableLength === 0) await setImmediate()
-  cause({ local, remote })
+  local.emit('timeout')
+  expect(await result).toMatchObject({ kind: 'transient' })
+})
+
+test('fails a large command whose connection is reset before the server has read it', async () => {
+  const { ping, remote, local } = await connect()
+  remote.pause()
+  const result = ping('x'.repeat(15_000_000))
+  while (local.writableLength === 0) await setImmediate()
+  remote.resetAndDestroy()
   expect(await result).toMatchObject({ kind: 'transient' })
 })

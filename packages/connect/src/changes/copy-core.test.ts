@@ -80,13 +80,13 @@ it.each([
 
 it('closes the gap of a table that has collided, when the source drops or renames it', async () => {
   const closed: string[] = []
-  const closeGaps = async ({ subjects }) => void closed.push(...subjects)
+  const closeGaps = async ({ subjects }: { subjects: readonly string[] }) => void closed.push(...subjects)
   const [core, { tables, writer }] = [
     new CopyCore({ ...testContext(), closeGaps }, { stopsTables: true }),
     createTarget(),
   ]
   await core.write(events('c:users table:Users drop:Users'), writer)
-  expect([tables.get('users'), core.stopped.has('Users'), closed]).toEqual([[0], false, ['Users', 'Users-0']])
+  expect([tables.get('users'), core.stopped!.has('Users'), closed]).toEqual([[0], false, ['Users', 'Users-0']])
 })
 
 it.each([
