@@ -42,8 +42,6 @@ export class CopyScene {
   readonly delayed = new Set<string>()
   /** The subjects and codes of the gaps that the sink has reported and not closed. */
   openGaps: Pick<Gap, 'code' | 'subject'>[] = []
-  /** How far the sink's monotonic clock is ahead of the real one. */
-  skippedMs = 0
   readonly #plugin: SourcePlugin
   readonly #sourceSettings: Settings
   readonly #sinkSettings: Settings
@@ -85,11 +83,8 @@ export class CopyScene {
     await this.#sink?.stop?.()
     this.#paused.clear()
     if (repeats) for (const topic of this.#positions.keys()) this.#positions.set(topic, this.#committed.get(topic) ?? 0)
-    const { platform } = sinkContext()
-    const clock = { ...platform.clock, monotonicMs: () => platform.clock.monotonicMs() + this.skippedMs }
     const context = sinkContext({
       ...this.worker,
-      platform: { ...platform, clock },
       reportGap: (gap, options) => {
         if (typeof gap !== 'string') this.openGaps.push(...[gap].flat())
         this.worker.reportGap(gap, options)

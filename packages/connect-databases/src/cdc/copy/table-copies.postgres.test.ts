@@ -383,7 +383,9 @@ describe.skipIf(isMissing('PostgreSQL') || isMissing('SQLite'))(
         await scene.start()
         await sql('CREATE TABLE "T" (other int PRIMARY KEY); INSERT INTO "T" VALUES (7)')
         await scene.until(() => expect(scene.countReads('T')).toBe(1))
-        scene.skippedMs += 60_000
+        const now = performance.now.bind(performance)
+        const clock = vi.spyOn(performance, 'now').mockImplementation(() => now() + 60_000)
+        onTestFinished(() => clock.mockRestore())
         await scene.until(() => expect(scene.worker.gaps).toHaveLength(1))
         expect(scene.worker.gaps).toEqual([expect.stringContaining('shop.public.T would overwrite t')])
         await sql('ALTER TABLE "T" RENAME TO u; INSERT INTO t VALUES (3)')
