@@ -216,6 +216,21 @@ it('does not change the columns of a table for another source table with the sam
     expect(scene.failure).toContain('the copy of line-items would overwrite shop.line_items')
   }))
 
+it('closes the gap of a table that has collided, when the source drops or renames it', () =>
+  SinkScene.run(async (scene) => {
+    const topics = ['db.public.line_items', 'db.public.line-items']
+    succeeded(await scene.client.admin.topics.create(topics.map((name) => ({ name, partitions: 1 }))))
+    await scene.start({ ...SETTINGS, topics: topics.join(), 'tables.on.error': 'stop-table' })
+    const [owner, other] = ['line_items', 'line-items'].map((table) => ({ ...source, table }))
+    const key = encode({ id: 1 })
+    await send(scene, topics[0]!, { key, value: encode({ op: 'r', source: owner, after: { id: 1 } }) })
+    await send(scene, topics[1]!, { key, value: encode({ op: 'r', source: other, after: { id: 1 } }) })
+    expect(await scene.herder.gaps()).toMatchObject([{ code: 'TABLE_STOPPED' }])
+    const value = encode({ op: 't', source: other, after: null }, { op: 't', source: other, after: { id: 1 } })
+    await send(scene, topics[1]!, { ...replace('drop', { id: 1 }), value })
+    expect([await scene.ids('shop.line_items'), await scene.herder.gaps()]).toEqual([[1], []])
+  }))
+
 it('asks for another read of a table that was dropped in the catalog', () =>
   SinkScene.run(async (scene) => {
     await scene.start({ ...SETTINGS, 'tables.on.error': 'stop-table' })

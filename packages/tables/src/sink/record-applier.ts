@@ -74,10 +74,12 @@ export class RecordApplier {
     await this.#countStep(writer, record)
   }
 
-  async #noteRead({ exists, config }: TableWriter, record: SinkRecord): Promise<void> {
+  async #noteRead({ exists, config, mayUpsert }: TableWriter, record: SinkRecord): Promise<void> {
     const { topic, topicId } = this.topics.find(({ topic }) => topic === record.originalTopic)!
     const isRead = findReadStep(record.headers) !== undefined
     if (isRead) await this.#rules.closeRepairedGaps(record)
+    // A table of appended events keeps its history, so what is missing from it still counts.
+    if (mayUpsert && readReplacement(record.headers)?.scope === 'drop') await this.#rules.closeGapsOfDropped(record)
     // The user may drop the empty table that remains of a dropped one.
     await this.#host.context.notes?.store(`copy-${topic}`, { label: isRead && exists ? config.label : null, topicId })
   }
