@@ -12,6 +12,7 @@ import { endsRead, findReadStep } from './read-steps.ts'
 import { readAlteredLayout, readReplacement } from './replacement.ts'
 import type { StoppedTopics } from './stopped-topics.ts'
 import { NameCollisionError, TableBlockedError } from './table-mismatch.ts'
+import { OVERTAKEN_WAIT_MS } from './table-waits.ts'
 import type { Target, TargetOwners } from './target-owners.ts'
 import { WaitingTopics } from './waiting-topics.ts'
 
@@ -56,8 +57,6 @@ export interface CopyOptions extends CopyRuleOptions {
 
 /** The start and the end of a read take many statements. After this time, a batch lets the other tables' changes go first. */
 const CHANGING_MS_MAX = 1000
-/** Topics overtake each other, so a new table waits this long for the drop of an old one that has its target. */
-const COLLISION_WAIT_MS = 60_000
 
 /** Applies batches to one target that stores them at once, and whose positions are those of the sink's group. */
 export class CopyCore {
@@ -218,7 +217,7 @@ export class CopyCore {
     const target = await writer.targets!.locate(record, change)
     const isOwner = await this.owners.claim(name, target, record, change).catch((error: unknown) => {
       const mayWait = error instanceof NameCollisionError && writer.replace !== undefined && change.replacement?.isFirst
-      if (!mayWait || this.waiting.status.measureWaitMs(record.originalTopic) >= COLLISION_WAIT_MS) throw error
+      if (!mayWait || this.waiting.status.measureWaitMs(record.originalTopic) >= OVERTAKEN_WAIT_MS) throw error
       throw new TableBlockedError(error.message, { isBrief: true })
     })
     await (isOwner ? this.#apply(record, change, writer) : this.#resume(record, change))

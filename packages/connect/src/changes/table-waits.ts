@@ -2,6 +2,8 @@ import type { TaskContext } from '../define/connector.ts'
 
 /** Shorter waits for a lock are normal. */
 const QUIET_MS = 15_000
+/** Topics overtake each other, so a table waits this long for a drop or a rename in another. That event may also be lost. */
+export const OVERTAKEN_WAIT_MS = 60_000
 
 /** Shows the tables that keep waiting in the task's status. The task would otherwise look healthy, since its other tables go on. */
 export class TableWaits {

@@ -6,6 +6,7 @@ import {
   type Change,
   type CopyCore,
   findReadStep,
+  OVERTAKEN_WAIT_MS,
   TableBlockedError,
   type TableLayout,
 } from '@ottla/connect/internal/changes'
@@ -50,8 +51,6 @@ interface Parts {
 }
 
 const CHECK_EVERY_MS = 10_000
-/** A longer wait for a rename is reported, because the event with the rename may be lost. */
-const RENAME_WAIT_MS = 60_000
 const noteOf = (topic: string) => `copy-${topic}`
 const dropNoteOf = (topic: string) => `dropped-${topic}`
 const keyOf = ({ originalTopic, topic }: Pick<SinkRecord, 'originalTopic' | 'topic'>) => `${originalTopic} ${topic}`
@@ -143,7 +142,7 @@ export class TargetCopies {
     this.#awaitedMs.set(originalTopic, sinceMs)
     throw new TableBlockedError(
       `its copy is still named ${qualifiedName(former)}, and is renamed when the sink has applied that table's topic`,
-      { isBrief: nowMs - sinceMs < RENAME_WAIT_MS },
+      { isBrief: nowMs - sinceMs < OVERTAKEN_WAIT_MS },
     )
   }
 
