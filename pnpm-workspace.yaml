@@ -67,12 +67,12 @@ catalog:
   mongodb: 8.0.0
   mqtt: 5.18.1
   mysql2: 3.27.0
-  node-forge: 2.0.0
+  node-forge: 2.0.1
   nx: 24.2.1
   pg: 8.23.1
   pino: 10.4.0
   playwright-core: 1.66.1
-  preact: 11.3.0
+  preact: 11.3.1
   prom-client: 15.1.3
   quickjs-emscripten-core: 0.32.0
   randexp: 0.7.0

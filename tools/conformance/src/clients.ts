@@ -46,7 +46,7 @@ function startKafkaJs(library: string): Promise<ForeignClient> {
   return DriverClient.start({ name: library, file: process.execPath, args: [driver('kafkajs.mjs'), library] })
 }
 
-const PLATFORMATIC = '@platformatic/kafka@2.15.0'
+const PLATFORMATIC = '@platformatic/kafka@2.20.0'
 
 let platformaticFolder: Promise<string> | undefined
 
