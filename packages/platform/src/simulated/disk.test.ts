@@ -41,3 +41,14 @@ it('renames an open file as Windows does, but neither its directory nor another 
     await disk.rename('/d', '/e')
   })
 })
+
+it('waits for a short read before it renames a directory, as the real disk does on Windows', () => {
+  const world = new World(1)
+  const { disk } = world.node('a', { disk: { fileSystem: 'windows' } }).platform
+  return world.run(async () => {
+    await disk.makeDirectory('/d')
+    const file = await disk.open('/d/a', 'create')
+    await Promise.all([disk.rename('/d', '/e'), world.sleep(300).then(() => file.close())])
+    expect(await disk.list('/e')).toEqual([{ name: 'a', kind: 'file' }])
+  })
+})

@@ -13,6 +13,9 @@ import type { DiskOperation } from './disk-faults.ts'
 import type { Incarnation } from './incarnation.ts'
 import { StoredFile } from './stored-file.ts'
 
+/** The real disk makes as many attempts on Windows, where a short read blocks a rename. */
+const RENAME_ATTEMPTS_MAX = 9
+
 /** The disk as one process sees it. */
 export class SimulatedDisk implements Disk {
   readonly #incarnation: Incarnation
@@ -54,7 +57,9 @@ export class SimulatedDisk implements Disk {
   }
 
   rename(from: string, to: string): Promise<void> {
-    return this.#perform('rename', from, () => this.#device.volume.rename(from, to))
+    const { volume } = this.#device
+    const rename = () => this.#perform('rename', from, () => volume.rename(from, to))
+    return volume.fileSystem === 'windows' ? this.#retryWhileOpen(rename) : rename()
   }
 
   remove(path: string): Promise<void> {
@@ -88,6 +93,17 @@ export class SimulatedDisk implements Disk {
       if (volume.find(path) === undefined) throw new DiskError('not-found', { operation: 'space', path })
       return { totalBytes: volume.totalBytes, usableBytes: volume.usableBytes }
     })
+  }
+
+  async #retryWhileOpen(rename: () => Promise<void>): Promise<void> {
+    for (let attempt = 1; ; attempt += 1) {
+      try {
+        return await rename()
+      } catch (error) {
+        if (!(error instanceof DiskError) || error.kind !== 'denied' || attempt === RENAME_ATTEMPTS_MAX) throw error
+      }
+      await this.#incarnation.perform(2 ** attempt, 'disk rename waits', () => undefined)
+    }
   }
 
   #perform<Result>(operation: DiskOperation, path: string, perform: () => Result): Promise<Result> {
