@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import { deleteTopicsApi } from '@ottla/protocol/messages'
 import { logDirectoriesOn } from '../../checkers/log/log-directories.ts'
 import { checkCompactedCopies, checkReplicaCopies, checkStrays, type KeptRange } from '../../checkers/replica-copies.ts'
@@ -94,7 +95,7 @@ export class ClusterStory {
       await this.#stage.within(PEACE_MS, () => 'transactions commit', checkHealthyTransactions(this.#stage))
     }
     this.#stage.isOver = true
-    await this.#stage.within(WORK_MS, () => `the clients finish; ${this.#stage.doing}`, this.#steps.finish(clients))
+    await this.#finishClients(clients, work?.delayingMachine)
     await this.#checkProgress()
     await this.#readAll()
     // Let the last, unacknowledged records reach all replicas.
@@ -106,6 +107,17 @@ export class ClusterStory {
     this.#checkCopies(topics, ranges)
     await this.#checkStore(topics)
     this.#steps.checkLogs()
+  }
+
+  /** A delayed record is due by the clock of its leader, so the applications also get the time by which a broker's clock is behind. */
+  async #finishClients(clients: Promise<void>[], delayingMachine: string | undefined): Promise<void> {
+    const { world, cluster, plan } = this.#stage
+    const earliestMs = Math.min(...plan.brokerIds.map((id) => cluster.node(id).node.time.wallMs))
+    const lagMs = delayingMachine === undefined ? 0 : Math.max(0, world.node(delayingMachine).time.wallMs - earliestMs)
+    const startMs = world.nowMs
+    const describe = () => `the clients finish; ${this.#stage.doing}`
+    await this.#stage.within(WORK_MS + lagMs, describe, this.#steps.finish(clients))
+    noteSituation('delayed-job-waits-for-slow-clock', world.nowMs - startMs > WORK_MS)
   }
 
   /** Reads all records once more after a restart, deletes the topics, and checks that they leave no object behind. */

@@ -7,6 +7,8 @@ import type { ClusterStage } from './cluster-stage.ts'
 export interface ClusterWork {
   /** The topics that the application needs, with their settings. */
   readonly topics: readonly { readonly name: string; readonly configs?: Readonly<Record<string, string>> }[]
+  /** The machine whose clock gives delayed records their due times, if the application has such records. */
+  readonly delayingMachine?: string
   /** Runs until the faults end, finishes its pending work, and rejects if a check fails. */
   run(): Promise<void>
 }

@@ -18,6 +18,7 @@ const OUTAGES = [Object.assign(new Error('connect'), { code: 'ECONNREFUSED' }), 
 /** A queue whose workers are deployed and killed while their service fails. */
 export class QueueWork implements ClusterWork {
   readonly topics = [{ name: QUEUE }, { name: DEAD, configs: { 'errors.deadletterqueue.group.enable': 'true' } }]
+  readonly delayingMachine = 'writer of jobs'
   readonly #stage: ClusterStage
   readonly #random: SeededRandom
   readonly #service: JobService = { jobs: [], failure: undefined }
@@ -32,7 +33,7 @@ export class QueueWork implements ClusterWork {
 
   async run(): Promise<void> {
     const stage = this.#stage
-    const client = clientOn(stage, 'writer of jobs')
+    const client = clientOn(stage, this.delayingMachine)
     await this.#configure(client)
     for (let count = 2 + this.#random.integer(2); count > 0; count -= 1) this.#startWorker()
     const producer = client.producer({ requestTimeoutMs: 2_000, deliveryTimeoutMs: 10_000, maxBlockMs: 10_000 })

@@ -11,6 +11,7 @@ const SURE_LOCK_MS = LOCK_MS * 0.95
 /** Workers of one share group, with or without dead letters, delays and priorities. */
 export class ShareWork implements ClusterWork {
   readonly topics = [{ name: QUEUE }, { name: DEAD, configs: { 'errors.deadletterqueue.group.enable': 'true' } }]
+  readonly delayingMachine = 'writer of jobs'
   readonly #stage: ClusterStage
 
   constructor(stage: ClusterStage) {
@@ -22,7 +23,7 @@ export class ShareWork implements ClusterWork {
     const random = world.random.fork('share')
     const hasLetters = random.chance(0.7)
     const deliveryCountLimit = hasLetters ? random.pick([2, 3, 5]) : 5
-    const client = clientOn(this.#stage, 'writer of jobs')
+    const client = clientOn(this.#stage, this.delayingMachine)
     const settings = {
       'share.auto.offset.reset': 'earliest',
       'share.delivery.count.limit': String(deliveryCountLimit),
