@@ -113,6 +113,9 @@ export function sourceRecord(input: SourceRecordInput): SourceRecord {
 /** The start of a change event's header that ends with a column's name, and has its former name as the value. */
 export const RENAME_HEADER = '__ottla.renamed.'
 
+/** The header of an update that is older than its table's snapshot. If the snapshot lacks the row, a later event removes it. */
+export const REPEATED_HEADER = '__ottla.repeated'
+
 /** Returns the topic for a name that has the record's offset. It is `TOPIC~ID` if the topic was re-created. */
 export function uniqueTopicOf(record: SinkRecord, topic = record.originalTopic): string {
   return record.incarnation === undefined ? topic : `${topic}~${record.incarnation}`

@@ -1,4 +1,5 @@
 export { withDetails } from '@ottla/connect-data/internal'
+export { REPEATED_HEADER } from '../record.ts'
 export { type Alteration, type Change, decodeAlteration, decodeChange, kindOfCaptured, kindOfEvent } from './change.ts'
 export { type CellForm, cellFormOf, escapeCell, NULL_CELL } from './compact-cells.ts'
 export {

@@ -184,6 +184,18 @@ describe('an update whose large value is gone', () => {
     '1 rows may lack a large value, because the source repeated their updates after a change of its columns',
   )
   copies('stops the table if it is new', [rows, [1, 2].map(() => logged(3, 'u', 9, UNCHANGED))], '1 rows lack')
+  it('may be older than a snapshot that has found no rows, if the source marks it', () =>
+    SinkScene.run(async (scene) => {
+      await scene.start(DETECTING)
+      await scene.send(rows[0]!)
+      const [key, value] = updates[1]!.map((part) => JSON.stringify(part))
+      await scene.client.produce('orders', [
+        { key: key!, value: value!, headers: [{ key: '__ottla.repeated', value: 'true' }] },
+      ])
+      await scene.settle()
+      await scene.send(logged(5, 'd', 2, null))
+      expect(await read(scene)).toEqual([{ id: 1, body: large(1) }])
+    }))
   it('may be repeated after a restart', () =>
     SinkScene.run(async (scene) => {
       await scene.send(...rows, ...updates, ...removals)

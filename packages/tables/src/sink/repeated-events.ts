@@ -1,5 +1,5 @@
 import type { SinkRecord } from '@ottla/connect'
-import type { Change } from '@ottla/connect/internal/changes'
+import { type Change, REPEATED_HEADER } from '@ottla/connect/internal/changes'
 import type { Progress } from '../format/progress.ts'
 
 /**
@@ -7,7 +7,7 @@ import type { Progress } from '../format/progress.ts'
  * Such an update can find its row deleted, or its large value cleared. The event that did so is then repeated too.
  *
  * Neither LSNs nor commit times alone are in commit order, and the previous commit is unknown after a restart. An update
- * therefore counts as repeated only if it is ahead in none of the three.
+ * therefore counts as repeated only if it is ahead in none of the three, or if the source has marked it.
  */
 export class RepeatedEvents {
   readonly #highest = new Map<string, Record<number, readonly number[]>>()
@@ -27,7 +27,8 @@ export class RepeatedEvents {
     const partitions = this.#highest.get(topic) ?? {}
     const highest = partitions[partition] ??
       stored.topics.find((entry) => entry.topic === topic)?.walPositions?.[partition] ?? [0, 0, 0]
-    buffer(isKnown && cause === 'update' && position.every((part, at) => part <= highest[at]!))
+    const isBehind = isKnown && position.every((part, at) => part <= highest[at]!)
+    buffer(cause === 'update' && (isBehind || record.headers.some(({ key }) => key === REPEATED_HEADER)))
     if (!isKnown) return
     partitions[partition] = position.map((part, at) => Math.max(part, highest[at]!))
     this.#highest.set(topic, partitions)

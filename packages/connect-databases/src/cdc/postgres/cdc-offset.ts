@@ -13,6 +13,8 @@ export interface CdcOffset {
    */
   readonly commitLsn: bigint
   readonly partial: PartialTransaction | undefined
+  /** The transactions that committed before this LSN are in the snapshot too. It is 0 if the stream repeats none. */
+  readonly snapshotLsn: bigint
   readonly format: RecordFormat
   /**
    * Whether the writer of the offset never advanced the slot beyond it. Debezium and earlier Ottla releases do so while
@@ -29,8 +31,10 @@ export interface PartialTransaction {
   readonly id?: number
 }
 
+const NUMBERS = ['lsn', 'lsn_commit', 'lsn_records', 'snapshot_lsn']
+
 export function parseCdcOffset(stored: SourcePosition): CdcOffset {
-  const [lsn = 0n, commitLsn = 0n, count = 0n] = ['lsn', 'lsn_commit', 'lsn_records'].map((name) => {
+  const [lsn = 0n, commitLsn = 0n, count = 0n, snapshotLsn = 0n] = NUMBERS.map((name) => {
     const value = stored[name] ?? 0
     if ((typeof value === 'bigint' || Number.isSafeInteger(value)) && (value as number) >= 0)
       return BigInt(value as number)
@@ -42,6 +46,7 @@ export function parseCdcOffset(stored: SourcePosition): CdcOffset {
     isInSnapshot: isInitial && stored.last_snapshot_record !== true && stored.snapshot_completed !== true,
     commitLsn,
     partial: count === 0n ? partialOfDebezium(stored, lsn) : { lsn, count: Number(count) },
+    snapshotLsn,
     format: formatOf(stored),
     boundsSlot: stored.record_format !== undefined && commitLsn > 0n,
   }

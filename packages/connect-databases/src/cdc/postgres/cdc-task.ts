@@ -44,6 +44,8 @@ interface Connections {
   readonly session: Session
   /** The slot's position when the task connected. */
   slotLsn: bigint
+  /** The offset's field for a snapshot that is newer than the slot's position. */
+  overlap?: SourcePosition
   snapshot?: SnapshotReader | undefined
   blockingSnapshot?: SnapshotReader | undefined
   changes?: ChangeReader
@@ -327,7 +329,8 @@ export class CdcTask implements SourceTask {
       detail: `the server was promoted at ${formatLsn(forkLsn)}, but the connector had read its predecessor up to ${formatLsn(offset.commitLsn)}, so the topics may have changes that the database has lost`,
       remedy: `${this.#copies ? 'Acknowledge this gap; all tables are read again' : 'Empty the copies and signal a snapshot'}. Set synchronized_standby_slots to prevent this`,
     })
-    this.#offset = parseCdcOffset({ ...offset.stored, lsn: int64(forkLsn), lsn_commit: int64(forkLsn), lsn_records: 0 })
+    const { snapshot_lsn: _, ...kept } = offset.stored
+    this.#offset = parseCdcOffset({ ...kept, lsn: int64(forkLsn), lsn_commit: int64(forkLsn), lsn_records: 0 })
     this.#needsSnapshot ||= this.#plan.snapshotsAfterLoss || this.#copies !== undefined
   }
 
@@ -373,11 +376,12 @@ export class CdcTask implements SourceTask {
         ...position,
         snapshot: true,
         last_snapshot_record: isLast,
-        ...(isLast && { lsn_commit: int64(connections.slotLsn) }),
+        ...(isLast && { lsn_commit: int64(connections.slotLsn), ...connections.overlap }),
         record_format: format,
         timeline: connections.session.timeline,
       }),
     })
+    if (this.#plan.streams && exported === undefined) connections.overlap = { snapshot_lsn: connections.snapshot.lsn }
   }
 
   async #readSnapshot(connections: Connections, snapshot: SnapshotReader): Promise<ChangeEvent[]> {
@@ -390,11 +394,13 @@ export class CdcTask implements SourceTask {
     return events
   }
 
-  async #openStream({ session, slotLsn }: Connections): Promise<ChangeReader> {
+  async #openStream({ session, slotLsn, overlap }: Connections): Promise<ChangeReader> {
     assert(!this.#needsSnapshot, 'streaming would start before the snapshot is complete')
     if (this.#offset?.stored.last_snapshot_record === true) await this.#pause('streaming.delay.ms')
     const stream = await ReplicationStream.open(session, this.#offset?.commitLsn ?? 0n, slotLsn)
-    return new ChangeReader(session, stream, this.#channels, this.#offset, this.#renames, this.#copies)
+    // A snapshot without rows leaves no offset.
+    const from = this.#offset ?? (overlap && parseCdcOffset(overlap))
+    return new ChangeReader(session, stream, this.#channels, from, this.#renames, this.#copies)
   }
 
   /** The offsets of a blocking snapshot's records name its tables, so it starts again after a crash. */

@@ -17,6 +17,7 @@ import type { RenamedColumns } from './renamed-columns.ts'
 import type { ReplicationStream } from './replication-stream.ts'
 import { Reselector } from './reselect.ts'
 import type { Session } from './session.ts'
+import { SnapshotOverlap } from './snapshot-overlap.ts'
 import { snapshotDatabaseOf } from './snapshot-queries.ts'
 import { type Moment, messageRecorder, momentOf, sourceOf } from './source-info.ts'
 import type { Translation } from './table-alterations.ts'
@@ -32,6 +33,7 @@ interface Transaction {
   readonly moment: Moment
   /** The part of the transaction that was delivered before the task resumed. */
   readonly delivered: PartialTransaction | undefined
+  readonly isInSnapshot: boolean
   deferredKeys?: DeferredKeys
 }
 
@@ -74,6 +76,7 @@ export class ChangeReader {
   readonly #recordMessage: ReturnType<typeof messageRecorder>
   readonly #currentRows: CurrentRows
   readonly #renames: RenamedColumns
+  readonly #overlap: SnapshotOverlap
   readonly #probe: WalProbe
   readonly #reselectors: readonly Reselector[]
   /** The known tables, keyed by OID. The value is null for a table that is not captured. */
@@ -107,6 +110,7 @@ export class ChangeReader {
     this.stream = stream
     this.#session = session
     this.#from = from
+    this.#overlap = new SnapshotOverlap(session, from?.snapshotLsn ?? 0n)
     this.#probe = new WalProbe(session)
     this.copied = copies && new CopiedTables(session, copies, this.#probe)
     this.#readLsn = stream.startLsn
@@ -210,7 +214,9 @@ export class ChangeReader {
     // Debezium stores the transaction's ID with its epoch in the upper 32 bits, or without it.
     const isResumed = partial?.id === undefined ? commitLsn === this.#from?.commitLsn : partial.id % 2 ** 32 === id
     const moment = momentOf(this.#streamMark, commitUs, id, this.#previousLsn)
-    this.#transaction = { id, commitLsn: int64(commitLsn), moment, delivered: isResumed ? partial : undefined }
+    const delivered = isResumed ? partial : undefined
+    const isInSnapshot = this.#overlap.includes(commitLsn)
+    this.#transaction = { id, commitLsn: int64(commitLsn), moment, delivered, isInSnapshot }
     this.#lsn = -1n
     // The BEGIN record gets a position before the first change, so that it does not count as one of that change's records.
     this.#emit(this.#session.events.begin(`${id}:${lsn}`, Math.floor(commitUs / 1000)), 0n, events)
@@ -401,7 +407,8 @@ export class ChangeReader {
 
   #eventsOf(table: CapturedTable, change: RowChange, lsn: bigint): ChangeEvent[] {
     this.signals.observe(table, change)
-    const made = this.#session.events.ofChange(table, change, this.#originOf(table, lsn))
+    let made = this.#session.events.ofChange(table, change, this.#originOf(table, lsn))
+    if (this.#openTransaction.isInSnapshot) made = this.#overlap.mark(table.definition, change, made)
     // The legacy format has no tombstone without a key.
     return this.#session.format === 'legacy' ? made.filter(({ key, value }) => key !== null || value !== null) : made
   }
@@ -423,8 +430,8 @@ export class ChangeReader {
   }
 
   #positionInTransaction(): SourcePosition {
-    const { id, commitLsn, moment } = this.#openTransaction
-    return {
+    const { id, commitLsn, moment, isInSnapshot } = this.#openTransaction
+    const position = {
       lsn: int64(this.#lsn),
       lsn_commit: commitLsn,
       lsn_records: this.#count,
@@ -433,12 +440,14 @@ export class ChangeReader {
       record_format: this.#session.format,
       timeline: this.#session.timeline,
     }
+    return isInSnapshot ? this.#overlap.addTo(position) : position
   }
 
   #offsetAt(position: bigint): SourcePosition {
     const lsn = int64(position)
     const { format, timeline } = this.#session
-    return { lsn, lsn_commit: lsn, record_format: format, timeline, ...this.signals.offsetFields }
+    const offset = { lsn, lsn_commit: lsn, record_format: format, timeline, ...this.signals.offsetFields }
+    return this.#overlap.includes(position) ? this.#overlap.addTo(offset) : offset
   }
 
   #originOf({ definition }: CapturedTable, lsn: bigint): Origin {

@@ -261,6 +261,38 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     ])
   })
 
+  it.each([
+    { name: 'emptied', settings: {}, isMarked: true },
+    { name: 'undeleted', settings: { 'skipped.operations': 'd' }, isMarked: false },
+    { name: 'unread', settings: { 'snapshot.include.collection.list': 'public.other' }, isMarked: false },
+    {
+      name: 'filtered',
+      settings: {
+        'snapshot.select.statement.overrides': 'public.filtered',
+        'snapshot.select.statement.overrides.public.filtered': 'SELECT * FROM filtered WHERE false',
+      },
+      isMarked: false,
+    },
+  ])('marks the incomplete updates that a repeated snapshot includes: $name', async ({ name, settings, isMarked }) => {
+    const insert = (id: number) => `INSERT INTO ${name} VALUES (${id}, 0, repeat('x', 9000))`
+    const update = (id: number) => `UPDATE ${name} SET n = 1 WHERE id = ${id}`
+    await sql(
+      `CREATE TABLE ${name} (id int PRIMARY KEY, n int, body text); ALTER TABLE ${name} ALTER body SET STORAGE EXTERNAL`,
+    )
+    await sql([1, 2, 3].map(insert).join(';'))
+    const [first] = await take(await start(name, { 'snapshot.fetch.size': '1' }), 1)
+    await stopAll()
+    for (const statement of [update(2), update(3), `TRUNCATE ${name}`]) await sql(statement)
+    const own = { 'skipped.operations': 'none', 'max.batch.size': '1', ...settings }
+    const [repeated] = await take(await start(name, own, first!.sourceOffset), 1)
+    await stopAll()
+    for (const statement of [insert(4), update(4)]) await sql(statement)
+    const records = [repeated!, ...(await take(await start(name, own, repeated!.sourceOffset), 4))]
+    const marks = records.map(({ headers }) => [...(headers ?? [])].some(({ key }) => key === '__ottla.repeated'))
+    expect(marks).toEqual([isMarked, isMarked, false, false, false])
+    expect(records.at(-1)!.sourceOffset).not.toHaveProperty('snapshot_lsn')
+  })
+
   it('moves the slot only to the stored offset, which also passes changes to other tables', async () => {
     await sql('CREATE TABLE watched (id int PRIMARY KEY); CREATE TABLE busy (id int)')
     const task = await start('watched', { 'status.update.interval.ms': '20' })

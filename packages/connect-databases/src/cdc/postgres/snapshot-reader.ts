@@ -86,6 +86,11 @@ export class SnapshotReader {
     this.#fetchSize = session.settings['snapshot.fetch.size'] || FETCH_SIZE_DEFAULT
   }
 
+  /** The end of the log when the snapshot began. */
+  get lsn(): number | bigint {
+    return this.#position.lsn
+  }
+
   async read(): Promise<ChangeEvent[]> {
     const events: ChangeEvent[] = []
     while (events.length === 0 && !this.isDone) {
