@@ -37,6 +37,7 @@ import { RenamedColumns } from './renamed-columns.ts'
 import { dropSlot, ReplicationSlot, type SlotState } from './replication-slot.ts'
 import { ReplicationStream, StreamReleased } from './replication-stream.ts'
 import { openSession, type Session, type TaskParts } from './session.ts'
+import { describeOverlap } from './snapshot-overlap.ts'
 import { SnapshotReader } from './snapshot-reader.ts'
 
 /** A task's database connections and readers. They are all replaced when one connection fails. */
@@ -44,8 +45,6 @@ interface Connections {
   readonly session: Session
   /** The slot's position when the task connected. */
   slotLsn: bigint
-  /** The offset's field for a snapshot that is newer than the slot's position. */
-  overlap?: SourcePosition
   snapshot?: SnapshotReader | undefined
   blockingSnapshot?: SnapshotReader | undefined
   changes?: ChangeReader
@@ -84,6 +83,8 @@ export class CdcTask implements SourceTask {
   /** The stored offset, if the task did not resume from it. It says nothing about the current slot. */
   #abandoned: SourcePosition | undefined
   #needsSnapshot: boolean
+  /** The offset's fields for this task's last snapshot, if that was newer than the slot's position. */
+  #overlap: SourcePosition | undefined
   /** Whether changes would be lost if the replication slot were dropped. */
   #reliesOnSlot: boolean
   #connections: Connections | undefined
@@ -329,8 +330,7 @@ export class CdcTask implements SourceTask {
       detail: `the server was promoted at ${formatLsn(forkLsn)}, but the connector had read its predecessor up to ${formatLsn(offset.commitLsn)}, so the topics may have changes that the database has lost`,
       remedy: `${this.#copies ? 'Acknowledge this gap; all tables are read again' : 'Empty the copies and signal a snapshot'}. Set synchronized_standby_slots to prevent this`,
     })
-    const { snapshot_lsn: _, ...kept } = offset.stored
-    this.#offset = parseCdcOffset({ ...kept, lsn: int64(forkLsn), lsn_commit: int64(forkLsn), lsn_records: 0 })
+    this.#offset = parseCdcOffset({ ...offset.stored, lsn: int64(forkLsn), lsn_commit: int64(forkLsn), lsn_records: 0 })
     this.#needsSnapshot ||= this.#plan.snapshotsAfterLoss || this.#copies !== undefined
   }
 
@@ -376,12 +376,13 @@ export class CdcTask implements SourceTask {
         ...position,
         snapshot: true,
         last_snapshot_record: isLast,
-        ...(isLast && { lsn_commit: int64(connections.slotLsn), ...connections.overlap }),
+        ...(isLast && { lsn_commit: int64(connections.slotLsn), ...this.#overlap }),
         record_format: format,
         timeline: connections.session.timeline,
       }),
     })
-    if (this.#plan.streams && exported === undefined) connections.overlap = { snapshot_lsn: connections.snapshot.lsn }
+    const overlaps = this.#plan.streams && exported === undefined
+    this.#overlap = overlaps ? describeOverlap(connections.snapshot, connections.session.timeline) : undefined
   }
 
   async #readSnapshot(connections: Connections, snapshot: SnapshotReader): Promise<ChangeEvent[]> {
@@ -394,12 +395,12 @@ export class CdcTask implements SourceTask {
     return events
   }
 
-  async #openStream({ session, slotLsn, overlap }: Connections): Promise<ChangeReader> {
+  async #openStream({ session, slotLsn }: Connections): Promise<ChangeReader> {
     assert(!this.#needsSnapshot, 'streaming would start before the snapshot is complete')
     if (this.#offset?.stored.last_snapshot_record === true) await this.#pause('streaming.delay.ms')
     const stream = await ReplicationStream.open(session, this.#offset?.commitLsn ?? 0n, slotLsn)
     // A snapshot without rows leaves no offset.
-    const from = this.#offset ?? (overlap && parseCdcOffset(overlap))
+    const from = this.#offset ?? (this.#overlap && parseCdcOffset(this.#overlap))
     return new ChangeReader(session, stream, this.#channels, from, this.#renames, this.#copies)
   }
 

@@ -110,7 +110,7 @@ export class ChangeReader {
     this.stream = stream
     this.#session = session
     this.#from = from
-    this.#overlap = new SnapshotOverlap(session, from?.snapshotLsn ?? 0n)
+    this.#overlap = new SnapshotOverlap(session, from)
     this.#probe = new WalProbe(session)
     this.copied = copies && new CopiedTables(session, copies, this.#probe)
     this.#readLsn = stream.startLsn
@@ -377,7 +377,7 @@ export class ChangeReader {
     const isIncomplete = after && this.#reselectors.some((one) => one.missingCells(table, after).length > 0)
     if (oldKey !== 'free' || isIncomplete)
       return this.stream.keepOpenDuring(this.#addCorrected(target, change, { lsn, oldKey }, events))
-    this.#emit(this.#eventsOf(table, change, lsn), lsn, events)
+    this.#emit(this.#eventsOf(target, change, lsn), lsn, events)
   }
 
   async #addCorrected(
@@ -402,13 +402,17 @@ export class ChangeReader {
     }
     if (oldKey !== 'taken' && changes.length === 0) changes.push({ kind, before, after })
     else if (after !== undefined) changes.push({ kind: 'c', before: undefined, after })
-    for (const change of changes) this.#emit(this.#eventsOf(table, change, lsn), lsn, events)
+    for (const change of changes) this.#emit(this.#eventsOf({ table, relation }, change, lsn), lsn, events)
   }
 
-  #eventsOf(table: CapturedTable, change: RowChange, lsn: bigint): ChangeEvent[] {
+  #eventsOf(
+    { table, relation }: Pick<LoggedTable, 'table' | 'relation'>,
+    change: RowChange,
+    lsn: bigint,
+  ): ChangeEvent[] {
     this.signals.observe(table, change)
     let made = this.#session.events.ofChange(table, change, this.#originOf(table, lsn))
-    if (this.#openTransaction.isInSnapshot) made = this.#overlap.mark(table.definition, change, made)
+    if (this.#openTransaction.isInSnapshot) made = this.#overlap.mark(relation.oid, table.definition, change, made)
     // The legacy format has no tombstone without a key.
     return this.#session.format === 'legacy' ? made.filter(({ key, value }) => key !== null || value !== null) : made
   }

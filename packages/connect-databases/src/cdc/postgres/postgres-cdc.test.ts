@@ -24,6 +24,7 @@ type Envelope = { op: string; before: Row | null; after: Row | null; source: Row
 const PATIENCE_MS = 120_000
 const json = converters.get('org.apache.kafka.connect.json.JsonConverter')!.create({})
 const eventOf = ({ value }: SourceRecord) => value as unknown as Envelope
+const isRepeated = ({ headers }: SourceRecord) => [...(headers ?? [])].some(({ key }) => key === '__ottla.repeated')
 
 /** Summarizes each record as its operation and key, such as `u 7`. A tombstone's operation is a dash. */
 function summaryOf(records: readonly SourceRecord[]): string[] {
@@ -273,7 +274,17 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
       },
       isMarked: false,
     },
-  ])('marks the incomplete updates that a repeated snapshot includes: $name', async ({ name, settings, isMarked }) => {
+    {
+      name: 'widened',
+      settings: { 'snapshot.include.collection.list': 'public.other' },
+      later: { 'snapshot.include.collection.list': 'public.widened' },
+      isMarked: false,
+    },
+    { name: 'renamed', last: 'ALTER TABLE renamed RENAME TO renamed_too', isMarked: false },
+    { name: 'promoted', offset: { timeline: 0 }, isMarked: true, staysMarked: false },
+    { name: 'refilled', last: "INSERT INTO refilled VALUES (9, 0, '')", rows: 1, isMarked: true },
+  ])('marks the incomplete updates that a repeated snapshot includes: $name', async (given) => {
+    const { name, settings, later, last, offset, rows = 0, isMarked, staysMarked = isMarked } = given
     const insert = (id: number) => `INSERT INTO ${name} VALUES (${id}, 0, repeat('x', 9000))`
     const update = (id: number) => `UPDATE ${name} SET n = 1 WHERE id = ${id}`
     await sql(
@@ -282,15 +293,36 @@ describe.skipIf(isMissing('PostgreSQL'))('change data capture', () => {
     await sql([1, 2, 3].map(insert).join(';'))
     const [first] = await take(await start(name, { 'snapshot.fetch.size': '1' }), 1)
     await stopAll()
-    for (const statement of [update(2), update(3), `TRUNCATE ${name}`]) await sql(statement)
+    for (const statement of [update(2), update(3), `TRUNCATE ${name}`, last ?? 'SELECT']) await sql(statement)
     const own = { 'skipped.operations': 'none', 'max.batch.size': '1', ...settings }
-    const [repeated] = await take(await start(name, own, first!.sourceOffset), 1)
+    const tables = `${name}(_too)?`
+    let resumed = first!
+    if (rows > 0) resumed = (await take(await start(tables, own, first!.sourceOffset), rows)).at(-1)!
     await stopAll()
-    for (const statement of [insert(4), update(4)]) await sql(statement)
-    const records = [repeated!, ...(await take(await start(name, own, repeated!.sourceOffset), 4))]
-    const marks = records.map(({ headers }) => [...(headers ?? [])].some(({ key }) => key === '__ottla.repeated'))
-    expect(marks).toEqual([isMarked, isMarked, false, false, false])
+    const [repeated] = await take(await start(tables, own, resumed.sourceOffset), 1)
+    await stopAll()
+    for (const statement of [`ALTER TABLE IF EXISTS ${name}_too RENAME TO ${name}`, insert(4), update(4)])
+      await sql(statement)
+    const task = await start(tables, { ...own, ...later }, { ...repeated!.sourceOffset, ...offset })
+    const records = [repeated!, ...(await take(task, 4 + rows))]
+    expect(records.map(isRepeated)).toEqual([isMarked, staysMarked, ...Array(3 + rows).fill(false)])
     expect(records.at(-1)!.sourceOffset).not.toHaveProperty('snapshot_lsn')
+  })
+
+  it('marks such an update if it reconnects between a snapshot without rows and the first change', async () => {
+    await sql(
+      'CREATE TABLE cut (id int PRIMARY KEY, n int, body text); ALTER TABLE cut ALTER body SET STORAGE EXTERNAL',
+    )
+    await sql("INSERT INTO cut SELECT id, 0, repeat('x', 9000) FROM generate_series(1, 3) id")
+    const [first] = await take(await start('cut', { 'snapshot.fetch.size': '1' }), 1)
+    await stopAll()
+    for (const statement of ['UPDATE cut SET n = 1 WHERE id = 2', 'TRUNCATE cut']) await sql(statement)
+    const task = await start('cut', { 'skipped.operations': 'none', 'max.batch.size': '1' }, first!.sourceOffset)
+    expect(await task.poll()).toEqual([])
+    await sql(`SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity
+      WHERE datname = current_database() AND pid <> pg_backend_pid() AND query = 'COMMIT'`)
+    await expect(take(task, 1)).rejects.toThrow(RetriableError)
+    expect((await take(task, 1)).map(isRepeated)).toEqual([true])
   })
 
   it('moves the slot only to the stored offset, which also passes changes to other tables', async () => {

@@ -61,7 +61,8 @@ export class SnapshotReader {
   #moment!: Moment
   #progress!: SnapshotProgress
   #position!: { readonly lsn: number | bigint; readonly ts_usec: number; readonly txId: number }
-  #tables: SnapshotTable[] = []
+  #tables: readonly SnapshotTable[] = []
+  #nextTable = 0
   #cursor: Cursor | undefined
 
   static async begin(session: Session, options: SnapshotOptions): Promise<SnapshotReader> {
@@ -89,6 +90,10 @@ export class SnapshotReader {
   /** The end of the log when the snapshot began. */
   get lsn(): number | bigint {
     return this.#position.lsn
+  }
+
+  get tables(): readonly SnapshotTable[] {
+    return this.#tables
   }
 
   async read(): Promise<ChangeEvent[]> {
@@ -132,7 +137,8 @@ export class SnapshotReader {
 
   async #openNext(): Promise<Cursor | undefined> {
     const { client, tables, settings } = this.#session
-    for (let next = this.#tables.shift(); next !== undefined; next = this.#tables.shift()) {
+    while (this.#nextTable < this.#tables.length) {
+      const next = this.#tables[this.#nextTable++]!
       this.#marks.nextTable()
       this.#progress.advance(nameOfTable(next))
       if (!hasRows(next)) continue
