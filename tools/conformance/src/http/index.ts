@@ -10,6 +10,8 @@ const packages = [
   'pymapr-kafkarest==0.1.1',
   'python-slugify==9.2.1',
   'kafka-mcp==2.4.4',
+  // Later versions lack a module that kafka-mcp imports, although its range allows them.
+  'scion-sdk==0.5.8',
   'httpx-sse==0.4.3',
   'websocket-client==1.9.2',
   'openapi-spec-validator==0.9.0',
