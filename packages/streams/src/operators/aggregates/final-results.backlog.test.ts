@@ -71,3 +71,29 @@ describe.each(['onWindowClose', 'onWindowCloseOrExpiry'] as const)('%s', (strate
     expect(counts).toEqual([2])
   })
 })
+
+test('emits the sessions that end in the last millisecond of a time segment', async () => {
+  // The retention is the gap plus the grace period. The second record is at its end, or just before it.
+  for (const laterMs of [10_998, 10_999, 11_000]) {
+    const keys: unknown[] = []
+    const builder = new StreamsBuilder()
+    builder
+      .stream(clicks)
+      .groupByKey()
+      .windowedBy(SessionWindows.ofInactivityGapAndGrace('10s', '1s'))
+      .emitStrategy('onWindowClose')
+      .count()
+      .toStream()
+      .foreach((_count, { key }) => void keys.push(key))
+    const driver = new TopologyTestDriver(builder.build(), { emitIntervalMs: 1000 })
+    const input = driver.createInputTopic(clicks)
+    await input.pipeInput('ann', 'click', START_MS - 1)
+    await input.pipeInput('bob', 'click', START_MS - 1 + laterMs)
+    await driver.restart()
+    await input.pipeInput('cy', 'click', START_MS - 1)
+    await input.pipeInput('bob', 'click', START_MS + 11_000)
+    await driver.advanceWallClockTime(1000)
+    await input.pipeInput('bob', 'click', START_MS + 11_001)
+    expect(keys, `after ${laterMs} ms`).toEqual(['ann', 'cy'])
+  }
+})

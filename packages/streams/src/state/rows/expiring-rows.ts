@@ -68,7 +68,7 @@ export class ExpiringRows implements Rows, Expirable {
     }
     if (this.#seen < 0) return
     const last = Math.min(this.#segmentOf(this.#seen), this.#segmentOf(this.#latest) + 1)
-    for (let segment = this.#segmentOf(Math.max(0, this.expiredBefore + 1)); segment <= last; segment++) {
+    for (let segment = Math.max(0, this.#firstKeptAt(this.#latest)); segment <= last; segment++) {
       if (!this.#segments.has(segment)) this.#add(segment, this.#open(segment))
     }
   }
@@ -125,7 +125,7 @@ export class ExpiringRows implements Rows, Expirable {
     const segment = this.#segmentOf(time)
     // An entry that has already expired is still stored if its time segment exists, because a session that expires
     // immediately still has a final result to emit.
-    if (this.#hasExpired((segment + 1) * this.#segmentMs - 1)) return
+    if (segment < this.#firstKeptAt(this.#latest)) return
     const rows = this.#segments.get(segment) ?? this.#add(segment, this.#create(segment))
     rows.set(key, value)
   }
@@ -165,14 +165,13 @@ export class ExpiringRows implements Rows, Expirable {
 
   /** The start of the oldest time segment that has not expired. */
   get droppedBefore(): number {
-    return this.#segmentOf(this.expiredBefore + 1) * this.#segmentMs
+    return this.#firstKeptAt(this.#latest) * this.#segmentMs
   }
 
   /** Whether a segment expires when the stream time moves from `fromMs` to `toMs`. */
   expiresSegment(fromMs: number, toMs: number): boolean {
-    const firstKept = (time: number) => this.#segmentOf(time - this.#options.retentionMs + 1)
     // Add 1 to `toMs`, because a record also creates a sliding window that starts one millisecond after its timestamp.
-    return toMs > fromMs && firstKept(toMs + 1) > firstKept(fromMs)
+    return toMs > fromMs && this.#firstKeptAt(toMs + 1) > this.#firstKeptAt(fromMs)
   }
 
   close(): void {
@@ -192,6 +191,14 @@ export class ExpiringRows implements Rows, Expirable {
 
   #hasExpired(time: number): boolean {
     return time <= this.#latest - this.#options.retentionMs
+  }
+
+  /**
+   * Returns the oldest segment that exists at a stream time. As in Kafka, it is the one with the retention cutoff itself:
+   * a session that ends there is hidden, but has not closed yet.
+   */
+  #firstKeptAt(time: number): number {
+    return this.#segmentOf(time - this.#options.retentionMs)
   }
 
   #segmentsBetween(fromMs: number, toMs: number): Segment[] {
@@ -232,7 +239,7 @@ export class ExpiringRows implements Rows, Expirable {
 
   #dropExpired(): void {
     const shared: Segment[] = []
-    while (this.#order.length > 0 && this.#hasExpired((this.#order[0]! + 1) * this.#segmentMs - 1)) {
+    while (this.#order.length > 0 && this.#order[0]! < this.#firstKeptAt(this.#latest)) {
       const segment = this.#order.shift()!
       const rows = this.#segments.get(segment)!
       this.#segments.delete(segment)

@@ -87,7 +87,7 @@ test.each([false, true])('entries expire by time, also after reopening (with a w
     expect([...model].sort().filter((key) => rows.get(key))).toEqual(live)
     const range = { from: timeBytes(deleted), to: timeBytes(deleted + 150_000), isReverse: true }
     expect(Array.from(rows.range(range), ([key]) => key).reverse()).toEqual(live.filter((key) => isInRange(key, range)))
-    const stored = [...model].filter((key) => Math.floor(timeOf(key) / 60_000) >= Math.floor((cutoff + 1) / 60_000))
+    const stored = [...model].filter((key) => Math.floor(timeOf(key) / 60_000) >= Math.floor(cutoff / 60_000))
     expect([...tables.values()].reduce((sum, { size }) => sum + size, 0)).toBe(rows.size)
     expect(rows.size).toBeGreaterThanOrEqual(stored.length)
     // With a watermark, one expired segment may remain. A segment has up to four entries here.
