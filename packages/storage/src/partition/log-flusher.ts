@@ -103,7 +103,8 @@ export class LogFlusher {
     const isDone = target <= state.recoveryPoint && isIndexed && isSynced && !state.areNamesDirty && !epochs.isDirty
     noteSituation('flush-only-for-indexes', target <= state.recoveryPoint && !isIndexed && !state.areNamesDirty)
     const isMarkObsolete = state.unsyncedRolls.isSet && (isLast || state.config.isCompacted)
-    if (((isDone && !isMarkObsolete) || state.isBlank) && !isLast) return
+    const isDeferred = includesActive ? state.isKnownBlank : state.isBlank
+    if (((isDone && !isMarkObsolete) || isDeferred) && !isLast) return
     const startedMs = state.environment.clock.monotonicMs()
     try {
       await state.syncFolder()
@@ -162,9 +163,10 @@ export class LogFlusher {
    * Performs the final flush before closing, which also writes the active segment's indexes and a producer snapshot.
    */
   async finish(): Promise<void> {
-    const { isBlank, config, segments, unsyncedRolls } = this.#state
+    const { isKnownBlank, config, segments, unsyncedRolls } = this.#state
     try {
-      if (isBlank && !config.isPreallocated && !unsyncedRolls.isSet) return await segments.active.createEmptyIndexes()
+      if (isKnownBlank && !config.isPreallocated && !unsyncedRolls.isSet)
+        return await segments.active.createEmptyIndexes()
       await segments.active.trim()
     } catch (error) {
       throw this.#failureOf(error, 'close')

@@ -88,6 +88,7 @@ export class LogState {
   #syncFolder: LoadedLog['syncFolder']
   #folderSyncing: Promise<void> | undefined
   #isFolderSyncedEarly = false
+  readonly #wasCleanShutdown: boolean
 
   constructor(
     environment: LogEnvironment,
@@ -117,15 +118,24 @@ export class LogState {
     this.snapshotOffset = log.snapshotOffset
     this.writtenChecksums = log.writtenChecksums
     this.#syncFolder = log.syncFolder
+    this.#wasCleanShutdown = log.wasCleanShutdown
   }
 
   get isFolderSynced(): boolean {
     return this.#syncFolder === undefined
   }
 
-  /** Whether the log was opened empty and never written, so that a power loss cannot lose anything. */
+  /** Whether the log was opened empty and not written since, so that a power loss cannot lose anything. */
   get isBlank(): boolean {
     return !this.isFolderSynced && this.logEndOffset === 0
+  }
+
+  /**
+   * Whether a power loss cannot bring back records either. A killed process may have emptied the log without syncing
+   * that, and nothing in the files tells such a log from a new one.
+   */
+  get isKnownBlank(): boolean {
+    return this.isBlank && this.#wasCleanShutdown
   }
 
   /**

@@ -35,6 +35,7 @@ export interface LoadedLog
     Pick<FoundLog, 'producers' | 'hasUnsyncedRolls' | 'hasFilesAside' | 'writtenChecksums'> {
   readonly segments: readonly Segment[]
   readonly epochs: LeaderEpochs
+  readonly wasCleanShutdown: boolean
   readonly recoveryPoint: number
   /** The segments below this offset have complete indexes on disk. */
   readonly indexedOffset: number
@@ -108,6 +109,7 @@ async function load(log: FoundLog): Promise<LoadedLog> {
     epochs,
     logEndOffset,
     isEndDoubtful,
+    wasCleanShutdown,
     recoveryPoint: isAllSynced ? logEndOffset : Math.min(syncedEndOf(options), logEndOffset),
     indexedOffset: segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,
     snapshotOffset,
