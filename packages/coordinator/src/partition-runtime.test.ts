@@ -229,6 +229,30 @@ describe('a write that fails', () => {
       expect(await runtime.run(put('a', 'three'))).toBe('three')
     }))
 
+  it('is not repeated in a busy loop by a shard that writes as soon as it has loaded', () =>
+    scene(async ({ world, log, runtime, shards }) => {
+      const finish = async () => {
+        while (shards.length < 100) {
+          if (world.nowMs < 1000) log.failNext('NOT_ENOUGH_REPLICAS')
+          const word = await runtime.runWhenLoaded(put('a', 'one')).catch(() => undefined)
+          if (word !== undefined) return word
+        }
+      }
+      expect(await finish()).toBe('one')
+      expect(shards.length).toBeLessThan(8)
+    }))
+
+  it('does not reload a partition that was closed during the backoff', () =>
+    scene(async ({ world, log, runtime, shards }) => {
+      for (const word of ['one', 'two']) {
+        log.failNext('NOT_ENOUGH_REPLICAS')
+        await expect(runtime.runWhenLoaded(put('a', word))).rejects.toThrow()
+      }
+      runtime.close()
+      await world.sleep(5000)
+      expect([runtime.status, shards.length]).toEqual(['closed', 2])
+    }))
+
   it('cancels the timers of the discarded shard', () =>
     scene(async ({ log, runtime, shards, world, turn }) => {
       let fired = 0

@@ -45,6 +45,11 @@ export type RuntimeStatus = 'loading' | 'active' | 'failed' | 'closed'
 
 /** The backoff before a failed load is retried. */
 const RELOAD_MS = 1_000
+/**
+ * The least time between two reloads after failed writes. A loaded shard may write at once, for example to complete a
+ * transaction, and a partition with too few in-sync replicas rejects that write without any delay.
+ */
+const RELOAD_INTERVAL_MS_MIN = 250
 const RECORDS_PER_STEP = 1_000
 
 /**
@@ -71,8 +76,10 @@ export class PartitionRuntime<State extends Shard> {
   #writing: Write | undefined
   /** The most recent append. A load waits for it, because its records may still reach the log. */
   #appending: Promise<unknown> = Promise.resolve()
-  /** Incremented on each load and close, so that callbacks of an earlier incarnation of the shard are ignored. */
+  /** Incremented on each load, failed write and close, so that callbacks of an earlier incarnation of the shard are ignored. */
   #incarnation = 0
+  /** When the last reload after a failed write began or will begin, on the monotonic clock. */
+  #reloadMs = Number.NEGATIVE_INFINITY
   readonly #afterLoad: (() => void)[] = []
 
   constructor(options: PartitionRuntimeOptions<State>) {
@@ -130,11 +137,16 @@ export class PartitionRuntime<State extends Shard> {
       // A retriable error often means that another broker now leads the partition, which this broker will soon learn.
       const level = error instanceof KafkaError && error.retriable ? 'warn' : 'error'
       logger[level]({ coordinator: name, error }, 'coordinator failed to load; retrying')
-      clock.setTimer(RELOAD_MS, () => {
-        if (incarnation === this.#incarnation) void this.load()
-      })
+      this.#loadAfter(RELOAD_MS)
       return undefined
     }
+  }
+
+  #loadAfter(delayMs: number): void {
+    const incarnation = this.#incarnation
+    this.#options.clock.setTimer(delayMs, () => {
+      if (incarnation === this.#incarnation) void this.load()
+    })
   }
 
   /** Unloads the shard because another broker now leads the partition, or this broker is shutting down. */
@@ -369,11 +381,15 @@ export class PartitionRuntime<State extends Shard> {
 
   /** Discards the shard, which contains changes that were never committed, and reloads it from the log. */
   #discardAndReload(answer: ErrorName, error: unknown): void {
-    const { logger, name } = this.#options
+    const { clock, logger, name } = this.#options
     logger.warn({ coordinator: name, error }, 'coordinator failed to write and reloads its log')
     this.#status = 'loading'
+    this.#incarnation += 1
     this.#dropShard(answer)
-    void this.load()
+    const nowMs = clock.monotonicMs()
+    this.#reloadMs = Math.max(nowMs, this.#reloadMs + RELOAD_INTERVAL_MS_MIN)
+    if (this.#reloadMs > nowMs) this.#loadAfter(this.#reloadMs - nowMs)
+    else void this.load()
   }
 
   #dropShard(answer: ErrorName): void {
