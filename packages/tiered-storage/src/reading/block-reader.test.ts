@@ -144,3 +144,15 @@ it('reuses the memory of a block that has left the cache', async () => {
   reader.forget('k')
   expect((await given).buffer).toBe(target.buffer)
 })
+
+it('frees the buffers of its pool once no reader has needed them for a while', async () => {
+  const world = new World(1)
+  const settings = { capacity: 64 * MIB, prefetchBytes: 0, retentionMs: 60_000, timeoutMs: 1_000 }
+  const reader = new BlockReader(world.node('broker').platform.clock, settings, false)
+  await world.run(async () => {
+    reader.pool.give(await reader.read(setUp().log, 0, 3 * MIB))
+    expect(reader.pool.freeBytes).toBe(3 * MIB)
+    await world.sleep(120_000)
+    expect([reader.cachedBytes, reader.pool.freeBytes]).toEqual([0, 0])
+  })
+})

@@ -1,4 +1,4 @@
-import { type Clock, MemoryPool } from '@ottla/platform'
+import { type Clock, MemoryPool, type Timer } from '@ottla/platform'
 import type { RemoteLog } from '../layouts/layout.ts'
 import { type CacheSettings, LoadingCache, withDeadline } from '../objects/loading-cache.ts'
 
@@ -6,6 +6,7 @@ import { type CacheSettings, LoadingCache, withDeadline } from '../objects/loadi
 const BLOCK_BYTES = 2 * 1024 * 1024
 
 const POOL_BYTES_MAX = 16 * 1024 * 1024
+const POOL_TRIM_INTERVAL_MS = 10_000
 
 /** `memory` is the pooled buffer that holds the bytes, if there is one. */
 interface Block {
@@ -33,12 +34,16 @@ export class BlockReader {
   readonly #settings: BlockSettings
   readonly #isFileSystem: boolean
   readonly #blocks: LoadingCache<Block>
+  #trimTimer: Timer | undefined
 
   constructor(clock: Clock, settings: BlockSettings, isFileSystem: boolean) {
     this.#clock = clock
     this.#settings = settings
     this.#isFileSystem = isFileSystem
-    this.#blocks = new LoadingCache(clock, settings, ({ memory }) => memory && this.pool.give(memory))
+    this.#blocks = new LoadingCache(clock, settings, ({ memory }) => {
+      if (memory !== undefined) this.pool.give(memory)
+      this.#scheduleTrim()
+    })
   }
 
   get cachedBytes(): number {
@@ -48,6 +53,7 @@ export class BlockReader {
   /** Reads from `position` to `end` into a buffer from `pool`. The caller may give that buffer back. */
   async read(log: SizedLog, position: number, end: number): Promise<Uint8Array> {
     if (end <= position) return new Uint8Array(0)
+    this.#scheduleTrim()
     const result = this.pool.take(end - position).subarray(0, end - position)
     if (this.#bypassesCache(log)) {
       await this.#readDirectly(log, position, result)
@@ -93,6 +99,15 @@ export class BlockReader {
 
   forget(key: string): void {
     this.#blocks.deletePrefix(`${key}@`)
+  }
+
+  /** Reads have many sizes, so the pool would otherwise fill with buffers that no read needs again. */
+  #scheduleTrim(): void {
+    this.#trimTimer ??= this.#clock.setTimer(POOL_TRIM_INTERVAL_MS, () => {
+      this.#trimTimer = undefined
+      this.pool.trim()
+      if (this.pool.freeBytes > 0) this.#scheduleTrim()
+    })
   }
 
   #bypassesCache(log: SizedLog): boolean {
