@@ -13,7 +13,7 @@ import {
   takeAway,
 } from '../events.ts'
 import { cellsOf, type Job, type JobEvent, withoutClusterEvents } from '../job.ts'
-import { type Row, Violation } from '../observer.ts'
+import { describeDifference, type Row, Violation } from '../observer.ts'
 import { Feed } from '../site/feed.ts'
 import { Rates } from '../site/rates.ts'
 import { startBroker } from '../site/servers.ts'
@@ -196,6 +196,10 @@ function replaceVersion(before: string, after: string, ignoredCurrency = ''): Pr
     // The two versions close a window at slightly different moments, so the readers move while there is none to close.
     await observer.withoutWrites(async () => {
       await observer.watch(25_000)
+      await observer.eventually(async () => {
+        const difference = describeDifference(await job.current.version.readReminders(), await version.readReminders())
+        return difference && `the new version's reminders differ from the old one's: ${difference}`
+      })
       Object.assign(job.current, { version, ignoredCurrency })
       await observer.watch(5000)
     })
