@@ -184,8 +184,8 @@ settings:
 catalogs:
   default:
     '@aws-sdk/client-s3':
-      specifier: 3.1203.0
-      version: 3.1203.0
+      specifier: 3.1204.0
+      version: 3.1204.0
     '@biomejs/biome':
       specifier: 2.6.13
       version: 2.6.13
@@ -442,8 +442,8 @@ catalogs:
       specifier: 2.9.1
       version: 2.9.1
     zod:
-      specifier: 4.7.3
-      version: 4.7.3
+      specifier: 4.7.4
+      version: 4.7.4
 
 overrides:
   '@mongodb-js/zstd': 1.2.2
@@ -474,8 +474,8 @@ importers:
         version: 0.3.0
     devDependencies:
       '@aws-sdk/client-s3':
-        specifier: 3.1203.0
-        version: 3.1203.0
+        specifier: 3.1204.0
+        version: 3.1204.0
       '@bufbuild/cel':
         specifier: 0.6.2
         version: 0.6.2(@bufbuild/protobuf@2.17.0)
@@ -511,7 +511,7 @@ importers:
         version: 1.2.5
       '@modelcontextprotocol/sdk':
         specifier: 1.32.3
-        version: 1.32.3(supports-color@5.5.0)(zod@4.7.3)
+        version: 1.32.3(supports-color@5.5.0)(zod@4.7.4)
       '@noble/ciphers':
         specifier: 2.5.0
         version: 2.5.0
@@ -559,7 +559,7 @@ importers:
         version: 2.3.4
       mongodb:
         specifier: 8.0.0
-        version: 8.0.0(@aws-sdk/credential-providers@3.1203.0)(@mongodb-js/zstd@1.2.2)(kerberos@8.0.0)(snappy@7.4.4)(socks@2.8.11)
+        version: 8.0.0(@aws-sdk/credential-providers@3.1204.0)(@mongodb-js/zstd@1.2.2)(kerberos@8.0.0)(snappy@7.4.4)(socks@2.8.11)
       mysql2:
         specifier: 3.27.0
         version: 3.27.0(@types/node@26.6.13)
@@ -600,8 +600,8 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
       zod:
-        specifier: 4.7.3
-        version: 4.7.3
+        specifier: 4.7.4
+        version: 4.7.4
     optionalDependencies:
       koffi:
         specifier: 3.5.1
@@ -710,7 +710,7 @@ importers:
     devDependencies:
       '@modelcontextprotocol/sdk':
         specifier: 'catalog:'
-        version: 1.32.3(supports-color@5.5.0)(zod@4.7.3)
+        version: 1.32.3(supports-color@5.5.0)(zod@4.7.4)
       '@ottla/app-kit':
         specifier: workspace:*
         version: link:../../packages/app-kit
@@ -833,7 +833,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     optionalDependencies:
       koffi:
         specifier: 'catalog:'
@@ -1105,8 +1105,8 @@ importers:
         specifier: workspace:*
         version: link:../../apps/cli
       zod:
-        specifier: 4.7.3
-        version: 4.7.3
+        specifier: 4.7.4
+        version: 4.7.4
     devDependencies:
       '@ottla/connect':
         specifier: workspace:*
@@ -1191,8 +1191,8 @@ importers:
         specifier: workspace:*
         version: link:../../packages/streams
       zod:
-        specifier: 4.7.3
-        version: 4.7.3
+        specifier: 4.7.4
+        version: 4.7.4
     devDependencies:
       '@ottla/cli':
         specifier: workspace:*
@@ -1210,8 +1210,8 @@ importers:
         specifier: workspace:*
         version: link:../../packages/client
       zod:
-        specifier: 4.7.3
-        version: 4.7.3
+        specifier: 4.7.4
+        version: 4.7.4
     devDependencies:
       '@ottla/cli':
         specifier: workspace:*
@@ -1238,8 +1238,8 @@ importers:
         specifier: 8.23.1
         version: 8.23.1
       zod:
-        specifier: 4.7.3
-        version: 4.7.3
+        specifier: 4.7.4
+        version: 4.7.4
     devDependencies:
       '@ottla/cli':
         specifier: workspace:*
@@ -1494,7 +1494,7 @@ importers:
         version: 3.35.1
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       '@ottla/schema-registry':
         specifier: workspace:*
@@ -1559,7 +1559,7 @@ importers:
         version: 0.7.4
       mongodb:
         specifier: 'catalog:'
-        version: 8.0.0(@aws-sdk/credential-providers@3.1203.0)(@mongodb-js/zstd@1.2.2)(kerberos@8.0.0)(snappy@7.4.4)(socks@2.8.11)
+        version: 8.0.0(@aws-sdk/credential-providers@3.1204.0)(@mongodb-js/zstd@1.2.2)(kerberos@8.0.0)(snappy@7.4.4)(socks@2.8.11)
       mysql2:
         specifier: 'catalog:'
         version: 3.27.0(@types/node@26.6.13)
@@ -1568,7 +1568,7 @@ importers:
         version: 8.23.1
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       '@ottla/broker':
         specifier: workspace:*
@@ -1616,7 +1616,7 @@ importers:
     dependencies:
       '@aws-sdk/client-s3':
         specifier: 'catalog:'
-        version: 3.1203.0
+        version: 3.1204.0
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
@@ -1649,7 +1649,7 @@ importers:
         version: 0.7.0
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       '@ottla/broker':
         specifier: workspace:*
@@ -1725,7 +1725,7 @@ importers:
         version: 8.23.4
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       '@ottla/broker':
         specifier: workspace:*
@@ -1881,7 +1881,7 @@ importers:
         version: 8.23.4
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
 
   packages/java-compat:
     dependencies:
@@ -1938,7 +1938,7 @@ importers:
     dependencies:
       '@modelcontextprotocol/sdk':
         specifier: 'catalog:'
-        version: 1.32.3(supports-color@5.5.0)(zod@4.7.3)
+        version: 1.32.3(supports-color@5.5.0)(zod@4.7.4)
       '@ottla/console':
         specifier: workspace:*
         version: link:../console
@@ -1953,7 +1953,7 @@ importers:
         version: link:../record-io
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       vitest:
         specifier: 'catalog:'
@@ -2018,7 +2018,7 @@ importers:
         version: 2.9.1
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       '@ottla/broker':
         specifier: workspace:*
@@ -2175,7 +2175,7 @@ importers:
         version: 8.23.4
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       '@ottla/broker':
         specifier: workspace:*
@@ -2311,7 +2311,7 @@ importers:
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(yaml@2.9.1))
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
 
   packages/sql:
     dependencies:
@@ -2448,7 +2448,7 @@ importers:
     dependencies:
       '@aws-sdk/client-s3':
         specifier: 'catalog:'
-        version: 3.1203.0
+        version: 3.1204.0
       '@ottla/client':
         specifier: workspace:*
         version: link:../client
@@ -2490,7 +2490,7 @@ importers:
         version: 0.17.0
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     devDependencies:
       '@ottla/broker':
         specifier: workspace:*
@@ -2555,7 +2555,7 @@ importers:
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(vite@8.4.6(@types/node@26.6.13)(esbuild@0.28.2)(yaml@2.9.1))
       zod:
         specifier: 'catalog:'
-        version: 4.7.3
+        version: 4.7.4
     optionalDependencies:
       koffi:
         specifier: 'catalog:'
@@ -2565,7 +2565,7 @@ importers:
     dependencies:
       '@aws-sdk/client-s3':
         specifier: 'catalog:'
-        version: 3.1203.0
+        version: 3.1204.0
       '@ottla/platform':
         specifier: workspace:*
         version: link:../platform
@@ -3090,80 +3090,80 @@ packages:
   '@aws-crypto/util@4.0.0':
     resolution: {integrity: sha512-2EnmPy2gsFZ6m8bwUQN4jq+IyXV3quHAcwPOS6ZA3k+geujiqI8aRokO2kFJe+idJ/P3v4qWI186rVMo0+zLDQ==}
 
-  '@aws-sdk/checksums@3.1003.4':
-    resolution: {integrity: sha512-8KJJ3FKqOOENaWklLe1FL3utviOVGaDll4xjaftbK+4Jdb+QfSIqj6XYfQMof+rNgviGOQHWyTLDpVd9P7uwig==}
+  '@aws-sdk/checksums@3.1003.5':
+    resolution: {integrity: sha512-7wFeGP5RNSD/GUNU8bRSppjz+RZ7MNLherIveMqWFmkIG/5+5VszP5L6MOAD7P78YGLSzkRzik5VaT5DU9gNlA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/client-s3@3.1203.0':
-    resolution: {integrity: sha512-M2mAMO5U1wbZ1Zp+pXkAMy41/eWqwvNpvgXJWu/xozbInScBKukNfc3bo9SfN2/Sabh+IO6+jPfYXoN8W48Evw==}
+  '@aws-sdk/client-s3@3.1204.0':
+    resolution: {integrity: sha512-RGhmTiV+g0eqdzm54GEszRmWbxqChF0tqXYS26jG8qg+WCEov8Al1ULTb5HF6j2X2dkEjg8MBN53IGz5xNxp4A==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/client-sts@3.1203.0':
-    resolution: {integrity: sha512-wkjVzI2p6qEL0jnUpwvBtM8YKnUv9J/HNMznX752OAGEyKtG9m9Z5tiO9WfGAKAp639j9JGFJ7DMlAgZ7jpZyQ==}
+  '@aws-sdk/client-sts@3.1204.0':
+    resolution: {integrity: sha512-Bq3UuDY3spktYO6OYYHX/ZOml7vvACxpEUfJKMCRHDe+95ebm0YAfwYliK1Thq4v2IppUW4lPPm65MeT7DV3/A==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/core@3.982.6':
-    resolution: {integrity: sha512-GI6ygkD4EmBV9tYnzYBP7pa2wFqH1DoxMCIsiLEPhxAxpNN+nMx72Do5cxtPEoMC4V2Rze9C7eDMsUc3aI8sPA==}
+  '@aws-sdk/core@3.982.7':
+    resolution: {integrity: sha512-NNyc06K7obJ2HlfgDnmh7shPwE0GY58mAHzEpNF69UvV3skE6ms6cTpYG/7lfCzIUOhqOkuvp/wPbFfm0XxUMg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-cognito-identity@3.973.6':
-    resolution: {integrity: sha512-SMeGnuEYh2sYlLbX0byhkHKlccsplSELdfkKLDDmTPceobQ+YSUfex65aFQfR2nhFGnElEoWpbEnPVq9CyH2qw==}
+  '@aws-sdk/credential-provider-cognito-identity@3.973.7':
+    resolution: {integrity: sha512-g5zTf+zZjE6t9JwpMnT74uQFXad8SIzihquYz6svQ4bK2aAxf0AznVCtsI9BZyaV3DVkcFmVtbg8YPtQUZktlA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-env@3.972.96':
-    resolution: {integrity: sha512-k0nk0Wzy1sNlzWHsTxHo8cppi6jisNKe3YzsrVkVfmKNUihZ3Bqd8//6jWQIB4l77r7J1nxvgdXEXlOQK6qDog==}
+  '@aws-sdk/credential-provider-env@3.972.97':
+    resolution: {integrity: sha512-YITSIADDveO2ioQwUIQEHa1k6T+eYHV5yMp5a5p48B84HaikX173rDuspHC1PRYDa/83t7c3RyfJaR++BlTERA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-http@3.973.6':
-    resolution: {integrity: sha512-o1Wgt8rLxKW8yJ2pzp9H0NUX62xQhNnb5Yr/s/ZHRSukQ8IPVTnxH1tjPMVdOEpjgkr6TvCmBHvm7rT89HpSAA==}
+  '@aws-sdk/credential-provider-http@3.973.7':
+    resolution: {integrity: sha512-5VecuzmIvWgm2ju0hyNC+FqbH9FWc6Ip93HyHkd1UminXF5AdKJqgsv2rSv3leu7AbfD2qUjuAlFosGxAS1u7Q==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-ini@3.974.7':
-    resolution: {integrity: sha512-lN5IyJ1EIsbPLievIS6vmfX9M8/hR1GPTYP7BLcehD1Qu72bUV1qk/0iRoJvX8JhsvgzYhfx9p9PubO7O0F+sg==}
+  '@aws-sdk/credential-provider-ini@3.974.8':
+    resolution: {integrity: sha512-4jV8YA2id2v33IhpFnzs5GHgrof5+5/IP1FhO2pLdM7bwUtePmKOArTny/Aqx4sz+DaYPky14zM+bdVYO/rSlw==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-login@3.973.6':
-    resolution: {integrity: sha512-L4AXQP05IgkCGI4RU1PUNgGDMVOgJaogKiZf3EkTIj/7nTUUKPOh62IYLjY8eGfotUWtCV/hZx/dq/QjBflObA==}
+  '@aws-sdk/credential-provider-login@3.973.7':
+    resolution: {integrity: sha512-yQpLn/5QhDS2LmmbS8QnyvVGIqChoJApJRC4nCxZPKtslqiZfuob1eQGZyNU94zQFJZ4FFQI4Qpkl8I30cKB1w==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-node@3.973.7':
-    resolution: {integrity: sha512-2GBBtbToIiUj+yU1LLqAXHTTzAeEEFBYj4oF1Nh3TTft9yC41jxydsK8Z8FjADTgLJG47Yu6YnuTrzbaoOG1WA==}
+  '@aws-sdk/credential-provider-node@3.973.8':
+    resolution: {integrity: sha512-rrRgmi8R7LSGVUq/XIp5viwdaUvcpYqEccL7moxbQGtIk5uIA3w6Yh8VwwRq7DE79KWMUrYrypk4fPSmw7HeKA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-process@3.972.96':
-    resolution: {integrity: sha512-vggF57SpSW/zUXuEr1OniRZ3JpaWoTsV1KdibuQpqKJTiTR2WtiA7oHoZv/O0eeUvItNPfkWo/IZIdOXaTBUZQ==}
+  '@aws-sdk/credential-provider-process@3.972.97':
+    resolution: {integrity: sha512-TZNujn6C1SlwxrZqcAxBXhR8hi8Ra0rgidQGn34ymhpvxCBP8lN564K/1ot3+rUxl4NWFkF3ICflgAA3TBIoDQ==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-sso@3.974.6':
-    resolution: {integrity: sha512-GajroLmQuJJn94bC4a/FB3NUFiF6xwf7MtOKSKXJS2BrFNq6bPgjl2bpN+oJ9Mkv1TLkiMKiiEWerHzOs8bA7g==}
+  '@aws-sdk/credential-provider-sso@3.974.7':
+    resolution: {integrity: sha512-1OFeAXOuGqbNo7cPgIewkc/lshS1s6ToDptkh32hGOz18IMqHN/WZkgNhpsl62zGDyqT2tGBYWzJjeOwttv/3g==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-provider-web-identity@3.973.6':
-    resolution: {integrity: sha512-Qr7enk6QNBns++4BlkcOrvpoVAAMTwHU1Uly3+Oqwv6JAM9cZUOx9nISHjree0GW+1iTugKseQ21x1D2/MHiUw==}
+  '@aws-sdk/credential-provider-web-identity@3.973.7':
+    resolution: {integrity: sha512-PXj4CVvhoCBq/V2CKyB424XQG9Zr4xJ+/SKQpPZbxUHTNoha6BxfZQAuYwH4Vhxp49ZsvQjOvVUpRq7H47s/3A==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/credential-providers@3.1203.0':
-    resolution: {integrity: sha512-y/CVWgPCRrlIfFa/5HyRrusyPqPFAjuUUhXf7Ze90xhCO2k8Dpsi77X5Rir6Ziy7yL3K141B65hfAid8aSUSnQ==}
+  '@aws-sdk/credential-providers@3.1204.0':
+    resolution: {integrity: sha512-Ro7z5NhXaKTE8G1QhErSzUXDUUc2yeyzvLH9f0qwwYN6/M5pYhq+kFtnqjQ9IW9qynskuYAfNgiwWp8QQF/Eeg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/middleware-sdk-s3@3.972.104':
-    resolution: {integrity: sha512-J1sA7undUbRc7F2wG9/IT5vVS1CDVSqE2gwP0Q0pYKw7F9JmWZWULih27NP6eq8UwA1u3cP8SdTS0sh2zY5Xvg==}
+  '@aws-sdk/middleware-sdk-s3@3.972.105':
+    resolution: {integrity: sha512-1y6tqHjLXZ9Hej8hb6Diqgf3WLQ6TupEe7orqZdNrIZWOuedxD7Halb4Cmz8u7mAGq4bJDzt8A58/m25UJFMNA==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/nested-clients@3.998.14':
-    resolution: {integrity: sha512-sTZh38925q8Xzv0wvq6/JGyWMb3yrPFOirQgNcSePVPEnBz8FSrZ1zHoYR7Jp8k96qGidLmwleW7m503YKZhgA==}
+  '@aws-sdk/nested-clients@3.998.15':
+    resolution: {integrity: sha512-/KSHX2RQ//Ic2EbeF2xA4+BtAb25yqKhuVOXMM719bWMYwjTw2raRXdXfJeRuIP510BWYug/p53RKazZvRYm8g==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/signature-v4-multi-region@3.996.57':
-    resolution: {integrity: sha512-JJyu8YQP6IJjsVpSrcIA42/xqeGMPVxeG+nYH/xtj8lnB4ept8BQN41C95thYQ6kwNT/4SJ1GQWTAZq2Dl4G6A==}
+  '@aws-sdk/signature-v4-multi-region@3.996.58':
+    resolution: {integrity: sha512-ZoiBnq9uX1oWbRznBEVeVjPUO1KODTN7c0Gy7HN6LFxXnMIrOgB9rP63PIK+TeOrVs/denufQ6MeYFGz0VHrcg==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/token-providers@3.1203.0':
-    resolution: {integrity: sha512-svE8/yWahKmt331OrQxXTmXZ8oqpkMyVZtadnIzgpn6ij+/TWWnM309HO7jsY9mo7061DQ9AhxeuwtXeTgrpzg==}
+  '@aws-sdk/token-providers@3.1204.0':
+    resolution: {integrity: sha512-Jjgs2/JeQvu0NFiLVMunLGKyV7SSI8rgJ3Wz+4DAEJ9HENSdAkfhQ8/rKcI2zsG/fpi5fQF1xynJrPqKUrcQRQ==}
     engines: {node: '>=20.0.0'}
 
-  '@aws-sdk/types@3.975.4':
-    resolution: {integrity: sha512-W4Zw3naj539QBD9iF8rg641VWvtOvAuJENnQniLHpkEg6mqhGAuXca2CmNxpJeKT+tXzroVTkdApUSbfugNgIg==}
+  '@aws-sdk/types@3.975.5':
+    resolution: {integrity: sha512-JdQMHItDRYGD3ZXnc2JnXpva/BMmhfIcE77fAudE9tMd3uLzu7XsdTrIVmt7IqPfZbOH72AUP2OpjJgL6LL+1Q==}
     engines: {node: '>=20.0.0'}
 
   '@aws-sdk/util-format-url@3.972.67':
@@ -3173,8 +3173,8 @@ packages:
   '@aws-sdk/util-utf8-browser@3.259.0':
     resolution: {integrity: sha512-UvFa/vR+e19XookZF8RzFZBrw2EUkQWxiBW0yYQAhvk3C+QVGl0H3ouca8LDBlBfQKXwmW3huo/59H8rwb1wJw==}
 
-  '@aws-sdk/xml-builder@3.972.48':
-    resolution: {integrity: sha512-j/oHitL4WDWy+xCM9t8/UDdG08Sw/yL1HfUWn/wHoI4Uu9TqSu6lAdFuPB89hfm3JL1zx1pdhvdcuOppiuilow==}
+  '@aws-sdk/xml-builder@3.972.49':
+    resolution: {integrity: sha512-St73tR4tKlRK3VgYWdVrgjb4caraqH84ae8P9kagkSpTZ+L2jun1JNfDmH0cisZRGrQlfDIVn19UwxXLG57ing==}
     engines: {node: '>=20.0.0'}
 
   '@aws/lambda-invoke-store@0.3.0':
@@ -6602,8 +6602,8 @@ packages:
     peerDependencies:
       zod: ^3.25.28 || ^4
 
-  zod@4.7.3:
-    resolution: {integrity: sha512-N4x3/CJyZ+SUb0j05mCS8dRe/mL6/w+GfKgDUOInZ1SodEziD5XvzyuvjafW3T1zQsOFm0BFiXnY+DzH99U79g==}
+  zod@4.7.4:
+    resolution: {integrity: sha512-Zg2ELt04O4gl2YtJPEsC5je428+/edPpaegUxHdqZ39kj+NrVK3wQVhm10bcAXkr5fRwSLjLrExl6IiUnJnJyA==}
 
 snapshots:
 
@@ -6661,53 +6661,53 @@ snapshots:
   '@aws-crypto/sha256-js@4.0.0':
     dependencies:
       '@aws-crypto/util': 4.0.0
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/types': 3.975.5
       tslib: 1.14.1
 
   '@aws-crypto/util@4.0.0':
     dependencies:
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/types': 3.975.5
       '@aws-sdk/util-utf8-browser': 3.259.0
       tslib: 1.14.1
 
-  '@aws-sdk/checksums@3.1003.4':
+  '@aws-sdk/checksums@3.1003.5':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/client-s3@3.1203.0':
+  '@aws-sdk/client-s3@3.1204.0':
     dependencies:
-      '@aws-sdk/checksums': 3.1003.4
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/credential-provider-node': 3.973.7
-      '@aws-sdk/middleware-sdk-s3': 3.972.104
-      '@aws-sdk/signature-v4-multi-region': 3.996.57
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/fetch-http-handler': 5.9.0
-      '@smithy/node-http-handler': 4.15.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/client-sts@3.1203.0':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/credential-provider-node': 3.973.7
-      '@aws-sdk/signature-v4-multi-region': 3.996.57
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/checksums': 3.1003.5
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-node': 3.973.8
+      '@aws-sdk/middleware-sdk-s3': 3.972.105
+      '@aws-sdk/signature-v4-multi-region': 3.996.58
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/fetch-http-handler': 5.9.0
       '@smithy/node-http-handler': 4.15.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/core@3.982.6':
+  '@aws-sdk/client-sts@3.1204.0':
     dependencies:
-      '@aws-sdk/types': 3.975.4
-      '@aws-sdk/xml-builder': 3.972.48
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-node': 3.973.8
+      '@aws-sdk/signature-v4-multi-region': 3.996.58
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/fetch-http-handler': 5.9.0
+      '@smithy/node-http-handler': 4.15.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/core@3.982.7':
+    dependencies:
+      '@aws-sdk/types': 3.975.5
+      '@aws-sdk/xml-builder': 3.972.49
       '@aws/lambda-invoke-store': 0.3.0
       '@smithy/core': 3.45.0
       '@smithy/signature-v4': 5.9.0
@@ -6715,171 +6715,171 @@ snapshots:
       bowser: 2.15.1
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-cognito-identity@3.973.6':
+  '@aws-sdk/credential-provider-cognito-identity@3.973.7':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-env@3.972.96':
+  '@aws-sdk/credential-provider-env@3.972.97':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/credential-provider-http@3.973.6':
+  '@aws-sdk/credential-provider-http@3.973.7':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/fetch-http-handler': 5.9.0
-      '@smithy/node-http-handler': 4.15.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-ini@3.974.7':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/credential-provider-env': 3.972.96
-      '@aws-sdk/credential-provider-http': 3.973.6
-      '@aws-sdk/credential-provider-login': 3.973.6
-      '@aws-sdk/credential-provider-process': 3.972.96
-      '@aws-sdk/credential-provider-sso': 3.974.6
-      '@aws-sdk/credential-provider-web-identity': 3.973.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/credential-provider-imds': 4.7.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-login@3.973.6':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-node@3.973.7':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/credential-provider-env': 3.972.96
-      '@aws-sdk/credential-provider-http': 3.973.6
-      '@aws-sdk/credential-provider-ini': 3.974.7
-      '@aws-sdk/credential-provider-process': 3.972.96
-      '@aws-sdk/credential-provider-sso': 3.974.6
-      '@aws-sdk/credential-provider-web-identity': 3.973.6
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/credential-provider-imds': 4.7.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-process@3.972.96':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-sso@3.974.6':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/token-providers': 3.1203.0
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-provider-web-identity@3.973.6':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/credential-providers@3.1203.0':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/credential-provider-cognito-identity': 3.973.6
-      '@aws-sdk/credential-provider-env': 3.972.96
-      '@aws-sdk/credential-provider-http': 3.973.6
-      '@aws-sdk/credential-provider-ini': 3.974.7
-      '@aws-sdk/credential-provider-login': 3.973.6
-      '@aws-sdk/credential-provider-node': 3.973.7
-      '@aws-sdk/credential-provider-process': 3.972.96
-      '@aws-sdk/credential-provider-sso': 3.974.6
-      '@aws-sdk/credential-provider-web-identity': 3.973.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/credential-provider-imds': 4.7.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/middleware-sdk-s3@3.972.104':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/signature-v4-multi-region': 3.996.57
-      '@aws-sdk/types': 3.975.4
-      '@smithy/core': 3.45.0
-      '@smithy/types': 4.23.0
-      tslib: 2.9.1
-
-  '@aws-sdk/nested-clients@3.998.14':
-    dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/signature-v4-multi-region': 3.996.57
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/fetch-http-handler': 5.9.0
       '@smithy/node-http-handler': 4.15.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/signature-v4-multi-region@3.996.57':
+  '@aws-sdk/credential-provider-ini@3.974.8':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-env': 3.972.97
+      '@aws-sdk/credential-provider-http': 3.973.7
+      '@aws-sdk/credential-provider-login': 3.973.7
+      '@aws-sdk/credential-provider-process': 3.972.97
+      '@aws-sdk/credential-provider-sso': 3.974.7
+      '@aws-sdk/credential-provider-web-identity': 3.973.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/credential-provider-imds': 4.7.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-login@3.973.7':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-node@3.973.8':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-env': 3.972.97
+      '@aws-sdk/credential-provider-http': 3.973.7
+      '@aws-sdk/credential-provider-ini': 3.974.8
+      '@aws-sdk/credential-provider-process': 3.972.97
+      '@aws-sdk/credential-provider-sso': 3.974.7
+      '@aws-sdk/credential-provider-web-identity': 3.973.7
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/credential-provider-imds': 4.7.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-process@3.972.97':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-sso@3.974.7':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/token-providers': 3.1204.0
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-provider-web-identity@3.973.7':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/credential-providers@3.1204.0':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/credential-provider-cognito-identity': 3.973.7
+      '@aws-sdk/credential-provider-env': 3.972.97
+      '@aws-sdk/credential-provider-http': 3.973.7
+      '@aws-sdk/credential-provider-ini': 3.974.8
+      '@aws-sdk/credential-provider-login': 3.973.7
+      '@aws-sdk/credential-provider-node': 3.973.8
+      '@aws-sdk/credential-provider-process': 3.972.97
+      '@aws-sdk/credential-provider-sso': 3.974.7
+      '@aws-sdk/credential-provider-web-identity': 3.973.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/credential-provider-imds': 4.7.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/middleware-sdk-s3@3.972.105':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/signature-v4-multi-region': 3.996.58
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/nested-clients@3.998.15':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/signature-v4-multi-region': 3.996.58
+      '@aws-sdk/types': 3.975.5
+      '@smithy/core': 3.45.0
+      '@smithy/fetch-http-handler': 5.9.0
+      '@smithy/node-http-handler': 4.15.0
+      '@smithy/types': 4.23.0
+      tslib: 2.9.1
+
+  '@aws-sdk/signature-v4-multi-region@3.996.58':
+    dependencies:
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/types': 3.975.5
       '@smithy/signature-v4': 5.9.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/token-providers@3.1203.0':
+  '@aws-sdk/token-providers@3.1204.0':
     dependencies:
-      '@aws-sdk/core': 3.982.6
-      '@aws-sdk/nested-clients': 3.998.14
-      '@aws-sdk/types': 3.975.4
+      '@aws-sdk/core': 3.982.7
+      '@aws-sdk/nested-clients': 3.998.15
+      '@aws-sdk/types': 3.975.5
       '@smithy/core': 3.45.0
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
-  '@aws-sdk/types@3.975.4':
+  '@aws-sdk/types@3.975.5':
     dependencies:
       '@smithy/types': 4.23.0
       tslib: 2.9.1
 
   '@aws-sdk/util-format-url@3.972.67':
     dependencies:
-      '@aws-sdk/core': 3.982.6
+      '@aws-sdk/core': 3.982.7
       tslib: 2.9.1
 
   '@aws-sdk/util-utf8-browser@3.259.0':
     dependencies:
       tslib: 2.9.1
 
-  '@aws-sdk/xml-builder@3.972.48':
+  '@aws-sdk/xml-builder@3.972.49':
     dependencies:
       '@smithy/types': 4.23.0
       tslib: 2.9.1
@@ -7418,7 +7418,7 @@ snapshots:
 
   '@marijn/find-cluster-break@1.0.4': {}
 
-  '@modelcontextprotocol/sdk@1.32.3(supports-color@5.5.0)(zod@4.7.3)':
+  '@modelcontextprotocol/sdk@1.32.3(supports-color@5.5.0)(zod@4.7.4)':
     dependencies:
       '@hono/node-server': 2.2.0(hono@4.13.29)
       ajv: 8.21.0
@@ -7435,8 +7435,8 @@ snapshots:
       json-schema-typed: 8.0.2
       pkce-challenge: 5.0.2
       raw-body: 3.0.2
-      zod: 4.7.3
-      zod-to-json-schema: 3.25.2(zod@4.7.3)
+      zod: 4.7.4
+      zod-to-json-schema: 3.25.2(zod@4.7.4)
     transitivePeerDependencies:
       - supports-color
 
@@ -8122,8 +8122,8 @@ snapshots:
   aws-msk-iam-sasl-signer-js@1.0.3:
     dependencies:
       '@aws-crypto/sha256-js': 4.0.0
-      '@aws-sdk/client-sts': 3.1203.0
-      '@aws-sdk/credential-providers': 3.1203.0
+      '@aws-sdk/client-sts': 3.1204.0
+      '@aws-sdk/credential-providers': 3.1204.0
       '@aws-sdk/util-format-url': 3.972.67
       '@smithy/signature-v4': 2.3.0
       '@types/buffers': 0.1.31
@@ -9068,13 +9068,13 @@ snapshots:
       '@types/whatwg-url': 13.0.0
       whatwg-url: 15.1.0
 
-  mongodb@8.0.0(@aws-sdk/credential-providers@3.1203.0)(@mongodb-js/zstd@1.2.2)(kerberos@8.0.0)(snappy@7.4.4)(socks@2.8.11):
+  mongodb@8.0.0(@aws-sdk/credential-providers@3.1204.0)(@mongodb-js/zstd@1.2.2)(kerberos@8.0.0)(snappy@7.4.4)(socks@2.8.11):
     dependencies:
       '@mongodb-js/saslprep': 1.6.8
       bson: 8.0.0
       mongodb-connection-string-url: 8.0.0
     optionalDependencies:
-      '@aws-sdk/credential-providers': 3.1203.0
+      '@aws-sdk/credential-providers': 3.1204.0
       '@mongodb-js/zstd': 1.2.2
       kerberos: 8.0.0
       snappy: 7.4.4
@@ -10021,8 +10021,8 @@ snapshots:
 
   ylru@1.4.0: {}
 
-  zod-to-json-schema@3.25.2(zod@4.7.3):
+  zod-to-json-schema@3.25.2(zod@4.7.4):
     dependencies:
-      zod: 4.7.3
+      zod: 4.7.4
 
-  zod@4.7.3: {}
+  zod@4.7.4: {}

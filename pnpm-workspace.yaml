@@ -6,7 +6,7 @@ packages:
   - examples/*
 
 catalog:
-  "@aws-sdk/client-s3": 3.1203.0
+  "@aws-sdk/client-s3": 3.1204.0
   "@biomejs/biome": 2.6.13
   "@bufbuild/cel": 0.6.2
   "@bufbuild/protobuf": 2.17.0
@@ -93,7 +93,7 @@ catalog:
   wabt: 1.0.39
   ws: 8.23.4
   yaml: 2.9.1
-  zod: 4.7.3
+  zod: 4.7.4
 
 # The MongoDB driver asks for a later version, whose install script downloads a binary from outside the npm registry.
 overrides:

@@ -96,7 +96,7 @@ function manifestOf(name: string, kind: ConnectorKind) {
       test: 'tsc && node --test build/index.test.js',
       prepack: 'npm test && npm run build',
     },
-    devDependencies: { '@types/node': '^26.6.0', esbuild: '^0.28.2', typescript: '^7.1.2', zod: '^4.7.3' },
+    devDependencies: { '@types/node': '^26.6.0', esbuild: '^0.28.2', typescript: '^7.1.2', zod: '^4.7.4' },
   }
 }
 
