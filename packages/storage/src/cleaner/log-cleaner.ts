@@ -49,9 +49,9 @@ export interface LogCleanerOptions {
   readonly checkpointOf: (directory: string) => CleanerCheckpoint
   readonly directories: readonly string[]
   /**
-   * Checkpoints a log directory's recovery points before a compaction round. Compaction leaves offset gaps between
-   * segments. If the topic later stops being compacted, recovery would treat such a gap above the recovery point as
-   * lost data.
+   * Checkpoints a log directory's recovery points and log start offsets, before the cleaner relies on them. Compaction
+   * leaves offset gaps between segments. If the topic later stops being compacted, recovery would treat such a gap above
+   * the recovery point as lost data. Records below the log start offset count as clean, also if a crash brings them back.
    */
   readonly beforeRound: (directory: string) => Promise<void>
   /** Reports an I/O error that takes the log directory offline. */
@@ -276,10 +276,11 @@ export class LogCleaner {
 
   /** Returns the log's cleanable range, or undefined after handling an error. */
   async #rangeOf(log: CleanableLog, nowMs: number): Promise<CleanableRange | undefined> {
-    const { checkpointOf } = this.#options
+    const { checkpointOf, beforeRound } = this.#options
     const checkpoint = checkpointOf(log.directory)
     try {
       const range = await cleanableRange(log, checkpoint.get(log.topic, log.partition), nowMs)
+      if (range.isCheckpointWrong) await beforeRound(log.directory)
       // The checkpoint of a log that was truncated or deleted meanwhile must not return.
       if (this.#disturbed.has(log.path)) return undefined
       if (range.isCheckpointWrong) await checkpoint.set(log.topic, log.partition, range.firstDirtyOffset)

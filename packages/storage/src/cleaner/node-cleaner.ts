@@ -16,7 +16,7 @@ export interface NodeCleanerOptions {
   readonly directories: readonly string[]
   readonly logs: () => Iterable<CleanableLog>
   readonly isFullyReplicated?: (log: CleanableLog) => boolean
-  /** Checkpoints a log directory's recovery points before a compaction round. See `LogCleanerOptions`. */
+  /** Checkpoints a log directory's offsets before a compaction round. See `LogCleanerOptions`. */
   readonly beforeRound: (directory: string) => Promise<void>
   readonly onFailure: (directory: string, error: StorageError) => void
 }

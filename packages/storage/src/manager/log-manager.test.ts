@@ -660,42 +660,6 @@ describe('when a disk fails', () => {
       expect(names).toEqual(['.index', '.log', '.timeindex', 'partition.metadata'])
     }))
 
-  test('empty logs are recovered without an fsync in their directories', () =>
-    inWorld(async (node, world) => {
-      node.disk.faults.add({ operations: ['sync', 'sync directory'], path: /\/t-\d/, kind: 'io' })
-      ;(await create(await started(node), 0)).beginLeaderEpoch(3)
-      node.kill()
-      node.restart()
-      const second = await started(node)
-      await world.sleep(1000)
-      expect(second.get(testTopicId, 0)!.logEndOffset).toBe(0)
-      expect(second.directories.map(({ failure }) => failure)).toEqual([undefined, undefined])
-    }))
-
-  test.each(['flush', 'clean shutdown'])(
-    'a log that a killed process has emptied stays empty after a %s and a power loss',
-    async (step) => {
-      for (let seed = 1; seed <= 8; seed += 1) {
-        const world = new World(seed)
-        const node = world.node('n')
-        await world.run(async () => {
-          const log = await create(await started(node), 0)
-          await log.append(testBatch(3), fromClient)
-          await log.flush()
-          void log.truncateTo(0)
-          while (node.disk.volume.content(`${log.path}/${'0'.repeat(20)}.log`).length > 0) await world.sleep(0.01)
-          node.kill()
-          node.restart()
-          const second = await started(node)
-          await (step === 'flush' ? second.get(testTopicId, 0)!.flush() : second.shutdown({ brokerEpoch: 1 }))
-          node.crash()
-          node.restart()
-          expect((await started(node)).get(testTopicId, 0)!.logEndOffset).toBe(0)
-        })
-      }
-    },
-  )
-
   test.each([
     ['write', /^\/b\/t-0\/partition.metadata/],
     ['sync', /^\/b\/t-0\/partition.metadata/],

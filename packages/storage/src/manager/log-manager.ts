@@ -402,7 +402,11 @@ export class LogManager {
       logs: () =>
         online.flatMap(({ logs }) => [...logs].filter((log) => log.config.isCompacted).map((log) => log.cleanable)),
       isFullyReplicated: (log) => this.isFullyReplicated(log),
-      beforeRound: (directory) => this.#logs.directoryAt(directory).recoveryPoints.write(),
+      beforeRound: async (directory) => {
+        const { recoveryPoints, logStartOffsets } = this.#logs.directoryAt(directory)
+        await recoveryPoints.write()
+        await logStartOffsets.write()
+      },
       onFailure: (directory, error) => this.#logs.failDirectory(directory, error),
       ...(workers === undefined ? {} : { workers }),
       ...(metrics === undefined ? {} : { metrics }),

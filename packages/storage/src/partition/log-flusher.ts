@@ -100,11 +100,12 @@ export class LogFlusher {
     const isIndexed = baseOffset <= state.indexedOffset
     // Recovery may have found a truncated segment, and cannot know whether the truncation was synced.
     const isSynced = !includesActive || segments.lastCreated.isSynced
-    const isDone = target <= state.recoveryPoint && isIndexed && isSynced && !state.areNamesDirty && !epochs.isDirty
+    const hasDirtyFiles = state.areNamesDirty || epochs.isDirty || state.unsyncedSnapshots.size > 0
+    const isDone = target <= state.recoveryPoint && isIndexed && isSynced && !hasDirtyFiles
     noteSituation('flush-only-for-indexes', target <= state.recoveryPoint && !isIndexed && !state.areNamesDirty)
     const isMarkObsolete = state.unsyncedRolls.isSet && (isLast || state.config.isCompacted)
-    const isDeferred = includesActive ? state.isKnownBlank : state.isBlank
-    if (((isDone && !isMarkObsolete) || isDeferred) && !isLast) return
+    if (state.isBlank && !isLast) return includesActive ? this.#syncRemovals() : undefined
+    if (isDone && !isMarkObsolete && !isLast) return
     const startedMs = state.environment.clock.monotonicMs()
     try {
       await state.syncFolder()
@@ -127,6 +128,20 @@ export class LogFlusher {
     if (includesActive) this.flushedMs = nowMs
     state.recoveryPoint = Math.max(state.recoveryPoint, target)
     state.indexedOffset = Math.max(state.indexedOffset, isLast ? state.logEndOffset : baseOffset)
+  }
+
+  /** Keeps a power loss from bringing back records of a blank log. It writes nothing, so it works on a full disk. */
+  async #syncRemovals(): Promise<void> {
+    const state = this.#state
+    if (!state.mayHaveUnsyncedRemovals) return
+    try {
+      await state.segments.lastCreated.syncLog()
+      await state.environment.disk.syncDirectory(state.path)
+    } catch (error) {
+      this.#includesActive = true
+      throw this.#failureOf(error, 'flush')
+    }
+    state.mayHaveUnsyncedRemovals = false
   }
 
   async #syncSegments(includesActive: boolean): Promise<void> {
@@ -163,10 +178,10 @@ export class LogFlusher {
    * Performs the final flush before closing, which also writes the active segment's indexes and a producer snapshot.
    */
   async finish(): Promise<void> {
-    const { isKnownBlank, config, segments, unsyncedRolls } = this.#state
+    const { isBlank, config, segments, unsyncedRolls } = this.#state
+    if (isBlank) await this.#syncRemovals()
     try {
-      if (isKnownBlank && !config.isPreallocated && !unsyncedRolls.isSet)
-        return await segments.active.createEmptyIndexes()
+      if (isBlank && !config.isPreallocated && !unsyncedRolls.isSet) return await segments.active.createEmptyIndexes()
       await segments.active.trim()
     } catch (error) {
       throw this.#failureOf(error, 'close')

@@ -69,7 +69,9 @@ export class LogState {
   /** The next offset to assign. It includes appends that are still queued. */
   nextOffset: number
   /** The offsets of producer snapshots that are not synced yet. */
-  readonly unsyncedSnapshots = new Set<number>()
+  readonly unsyncedSnapshots: Set<number>
+  /** See `LoadedLog`. */
+  mayHaveUnsyncedRemovals: boolean
   /** Offset of the newest producer snapshot on disk. */
   snapshotOffset: number
   writtenChecksums: LoadedLog['writtenChecksums']
@@ -88,7 +90,6 @@ export class LogState {
   #syncFolder: LoadedLog['syncFolder']
   #folderSyncing: Promise<void> | undefined
   #isFolderSyncedEarly = false
-  readonly #wasCleanShutdown: boolean
 
   constructor(
     environment: LogEnvironment,
@@ -118,7 +119,8 @@ export class LogState {
     this.snapshotOffset = log.snapshotOffset
     this.writtenChecksums = log.writtenChecksums
     this.#syncFolder = log.syncFolder
-    this.#wasCleanShutdown = log.wasCleanShutdown
+    this.mayHaveUnsyncedRemovals = log.mayHaveUnsyncedRemovals
+    this.unsyncedSnapshots = new Set(log.unsyncedSnapshots)
   }
 
   get isFolderSynced(): boolean {
@@ -128,14 +130,6 @@ export class LogState {
   /** Whether the log was opened empty and not written since, so that a power loss cannot lose anything. */
   get isBlank(): boolean {
     return !this.isFolderSynced && this.logEndOffset === 0
-  }
-
-  /**
-   * Whether a power loss cannot bring back records either. A killed process may have emptied the log without syncing
-   * that, and nothing in the files tells such a log from a new one.
-   */
-  get isKnownBlank(): boolean {
-    return this.isBlank && this.#wasCleanShutdown
   }
 
   /**

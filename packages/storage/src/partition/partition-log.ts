@@ -28,7 +28,7 @@ export class PartitionLog extends TieredLog {
       // Persist the indexes that recovery rebuilt, so that another crash does not repeat the work.
       if (!options.wasCleanShutdown) log.flushInBackground()
       // The next checkpoint must be above the gaps that recovery has kept.
-      if (options.recoveryPoint === 'lost' && !options.wasCleanShutdown) {
+      if (options.recoveryPoint === 'lost' && !options.wasCleanShutdown && !log.state.isBlank) {
         log.flushInBackground(log.flusher.flush())
         await log.flusher.idle()
       }

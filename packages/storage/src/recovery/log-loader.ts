@@ -35,12 +35,15 @@ export interface LoadedLog
     Pick<FoundLog, 'producers' | 'hasUnsyncedRolls' | 'hasFilesAside' | 'writtenChecksums'> {
   readonly segments: readonly Segment[]
   readonly epochs: LeaderEpochs
-  readonly wasCleanShutdown: boolean
   readonly recoveryPoint: number
   /** The segments below this offset have complete indexes on disk. */
   readonly indexedOffset: number
   /** The offset of the newest producer snapshot, or -1 if there is none. */
   readonly snapshotOffset: number
+  /** The offsets of the segments' producer snapshots that a killed process may not have synced. */
+  readonly unsyncedSnapshots: readonly number[]
+  /** Whether a killed process may have emptied the log without syncing that. No file tells such a log from a new one. */
+  readonly mayHaveUnsyncedRemovals: boolean
   /** Makes the partition directory durable before the first write. Undefined if it already is. */
   readonly syncFolder: (() => Promise<void>) | undefined
 }
@@ -109,15 +112,22 @@ async function load(log: FoundLog): Promise<LoadedLog> {
     epochs,
     logEndOffset,
     isEndDoubtful,
-    wasCleanShutdown,
     recoveryPoint: isAllSynced ? logEndOffset : Math.min(syncedEndOf(options), logEndOffset),
     indexedOffset: segments.find((segment) => !segment.areIndexesWritten)?.baseOffset ?? logEndOffset,
     snapshotOffset,
+    unsyncedSnapshots: wasCleanShutdown ? [] : listUnsyncedSnapshots(log),
+    mayHaveUnsyncedRemovals: !wasCleanShutdown && logEndOffset === 0,
     hasUnsyncedRolls,
     hasFilesAside,
     writtenChecksums,
     syncFolder,
   }
+}
+
+/** A roll right after a flush writes its snapshot at the recovery point, so that one counts too. */
+function listUnsyncedSnapshots({ segments, snapshots, options }: FoundLog): number[] {
+  const bases = new Set(segments.map(({ baseOffset }) => baseOffset))
+  return snapshots.filter((offset) => offset >= syncedEndOf(options) && bases.has(offset))
 }
 
 /** Returns the end of the log, after truncating any invalid tail and loading the producer state. */
