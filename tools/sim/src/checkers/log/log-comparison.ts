@@ -46,7 +46,7 @@ export async function readLog(
 export async function compareLog(
   model: LogModel,
   log: PartitionLog,
-  options: { random: SeededRandom; isQuiet: boolean; expiredMs: number; nowMs: number },
+  options: { random: SeededRandom; isQuiet: boolean; expiredMs: number; nowMs: () => number },
 ): Promise<void> {
   const { random, isQuiet } = options
   const endBefore = log.logEndOffset
@@ -61,7 +61,8 @@ export async function compareLog(
   if (model.wasCompacted) {
     const { logStartOffset } = log
     const from = [logStartOffset, logStartOffset + random.integer(Math.max(1, endBefore - logStartOffset))]
-    const looked = { views, start: Math.max(startBefore, logStartOffset), end: endBefore, nowMs: options.nowMs, from }
+    // The cleaner may have run during the read, so the time after it counts.
+    const looked = { views, start: Math.max(startBefore, logStartOffset), end: endBefore, nowMs: options.nowMs(), from }
     demandCompaction(model, looked)
   }
   demandEpochs(model, log, { known, isQuiet })

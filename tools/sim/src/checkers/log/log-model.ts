@@ -235,7 +235,6 @@ export class LogModel {
     // A truncated batch restored by a power loss replaces the batches written at its offsets since.
     if (isUndone) this.cut(baseOffset)
     const returned = this.#forgotten.find((each) => each.baseOffset === baseOffset && this.#isSame(each, view))
-    noteSituation('emptied-log-loses-its-start-offset', returned !== undefined)
     if (returned !== undefined) {
       this.batches.splice(this.indexAt(baseOffset), 0, returned)
       return returned
@@ -277,6 +276,8 @@ export class LogModel {
     for (const batch of this.pending) {
       if (batch.producerId >= 0 && this.#fitsBelow(batch, this.logStart)) this.withUnreadBatch.add(batch.producerId)
     }
+    // An interrupted truncation may also have removed a batch that was written, although its flush had failed.
+    if (this.truncatedTo !== undefined) this.ghosts = [...new Set([...this.ghosts, ...this.pending])]
     this.pending = []
     noteSituation(
       'power-loss-after-interrupted-truncation',

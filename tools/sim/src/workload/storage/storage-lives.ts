@@ -187,8 +187,8 @@ export class StorageLives {
     if (this.#hasCrashed) model.synced(logEndOffset)
     model.leaderEpoch = Math.max(model.leaderEpoch, log.leaderEpoch)
     const { node, plan } = this.#stage
-    const nowMs = node.time.wallMs
-    const expiredMs = nowMs - plan.config.producerIdExpirationMs
+    const nowMs = () => node.time.wallMs
+    const expiredMs = nowMs() - plan.config.producerIdExpirationMs
     await compareLog(model, log, { random: this.#random, isQuiet: true, expiredMs, nowMs })
   }
 
