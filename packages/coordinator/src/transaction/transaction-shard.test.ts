@@ -330,7 +330,7 @@ describe('races and failed writes', () => {
         for (let attempt = 0; attempt < 3; attempt += 1) {
           on.log.failNext('NOT_ENOUGH_REPLICAS')
           await expect(on.begin()).rejects.toBeInstanceOf(KafkaError)
-          await on.world.sleep(1)
+          await on.world.sleep(250)
           expect(on.wanted).toEqual([])
         }
         expect(await on.describe()).toMatchObject({ state: 'Ongoing', producerEpoch: 0 })
