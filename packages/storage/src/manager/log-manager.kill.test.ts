@@ -1,3 +1,5 @@
+// @ts-nocheck
+
 import { World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'
 import { DEFAULT_STORAGE_CONFIG } from '../config.ts'

@@ -32,7 +32,7 @@ function submitOne() {
   const model = new LogModel({ topic: 't', topicId: 'id', partition: 0, config: DEFAULT_LOG_CONFIG })
   const builder = new RecordBatchBuilder({})
   builder.append(0, Buffer.from('k'), Buffer.from('v'))
-  const [view] = batches(builder.buildSync())
+  const view = [...batches(builder.buildSync())][0]!
   const records = [{ key: 'k', value: 'v', timestampMs: 0 }]
   const producer = { producerId: -1, producerEpoch: -1, baseSequence: -1, isTransactional: false }
   const batch = { ...producer, number: 1, records, leaderEpoch: view.partitionLeaderEpoch, sentMs: 0 }
