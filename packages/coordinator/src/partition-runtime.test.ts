@@ -233,9 +233,11 @@ describe('a write that fails', () => {
     scene(async ({ world, log, runtime, shards }) => {
       const finish = async () => {
         while (shards.length < 100) {
-          if (world.nowMs < 1000) log.failNext('NOT_ENOUGH_REPLICAS')
-          const word = await runtime.runWhenLoaded(put('a', 'one')).catch(() => undefined)
-          if (word !== undefined) return word
+          if (world.nowMs >= 1000) return runtime.runWhenLoaded(put('a', 'one'))
+          log.failNext('NOT_ENOUGH_REPLICAS')
+          await expect(runtime.runWhenLoaded(put('a', 'one'))).rejects.toMatchObject({
+            errorName: 'COORDINATOR_NOT_AVAILABLE',
+          })
         }
       }
       expect(await finish()).toBe('one')
