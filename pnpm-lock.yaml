@@ -304,8 +304,8 @@ catalogs:
       specifier: 5.0.1
       version: 5.0.1
     fastify:
-      specifier: 5.12.10
-      version: 5.12.10
+      specifier: 5.12.13
+      version: 5.12.13
     fzstd:
       specifier: 0.1.1
       version: 0.1.1
@@ -534,8 +534,8 @@ importers:
         specifier: 0.28.2
         version: 0.28.2
       fastify:
-        specifier: 5.12.10
-        version: 5.12.10
+        specifier: 5.12.13
+        version: 5.12.13
       fzstd:
         specifier: 0.1.1
         version: 0.1.1
@@ -1865,7 +1865,7 @@ importers:
         version: link:../security
       fastify:
         specifier: 'catalog:'
-        version: 5.12.10
+        version: 5.12.13
     devDependencies:
       '@seriousme/openapi-schema-validator':
         specifier: 'catalog:'
@@ -5211,8 +5211,8 @@ packages:
   fastify-plugin@6.0.1:
     resolution: {integrity: sha512-4wW4RxSmvPXLrh5mgQEiu43qU3bw44N2ss4FTkTkQIbprUhE+/s43QX0j/ttcztdWK7PEkHqVthdc5GdEGDvjA==}
 
-  fastify@5.12.10:
-    resolution: {integrity: sha512-ieKIElsU4FcDj/7IQ9y3WivB9MKY7z5c7g3MkKysqb+kW2aG5cQ9SPTY8DD7sM8uqWq1/PidFT/6GczhUZaaMg==}
+  fastify@5.12.13:
+    resolution: {integrity: sha512-gt/qzS5LOray8QPB0H5ijyJaQCTHonIZVhY+e3Z7f9qjpPNWOVDeBf/ZzZ7uaTrDDUtrqYJrYvCUD8wCveOZ2w==}
 
   fastq@1.20.5:
     resolution: {integrity: sha512-+dv5giXJKX0KDuv811PTv40wzmuwvan6gane0VJdtiThfHRFUzPIKp+Q9e1kT/oanUDCgj7ppIp8X2E2JWt8KQ==}
@@ -8545,7 +8545,7 @@ snapshots:
 
   fastify-plugin@6.0.1: {}
 
-  fastify@5.12.10:
+  fastify@5.12.13:
     dependencies:
       '@fastify/ajv-compiler': 4.0.9
       '@fastify/error': 4.3.0

@@ -47,7 +47,7 @@ catalog:
   diff: 10.0.1
   esbuild: 0.28.2
   fast-check: 5.0.1
-  fastify: 5.12.10
+  fastify: 5.12.13
   fzstd: 0.1.1
   github-slugger: 2.0.0
   hyparquet: 1.35.6
