@@ -53,7 +53,7 @@ export interface LogCleanerOptions {
    * leaves offset gaps between segments. If the topic later stops being compacted, recovery would treat such a gap above
    * the recovery point as lost data. Records below the log start offset count as clean, also if a crash brings them back.
    */
-  readonly beforeRound: (directory: string) => Promise<void>
+  readonly checkpointOffsets: (directory: string) => Promise<void>
   /** Reports an I/O error that takes the log directory offline. */
   readonly onFailure: (directory: string, error: StorageError) => void
 }
@@ -276,11 +276,11 @@ export class LogCleaner {
 
   /** Returns the log's cleanable range, or undefined after handling an error. */
   async #rangeOf(log: CleanableLog, nowMs: number): Promise<CleanableRange | undefined> {
-    const { checkpointOf, beforeRound } = this.#options
+    const { checkpointOf, checkpointOffsets } = this.#options
     const checkpoint = checkpointOf(log.directory)
     try {
       const range = await cleanableRange(log, checkpoint.get(log.topic, log.partition), nowMs)
-      if (range.isCheckpointWrong) await beforeRound(log.directory)
+      if (range.isCheckpointWrong) await checkpointOffsets(log.directory)
       // The checkpoint of a log that was truncated or deleted meanwhile must not return.
       if (this.#disturbed.has(log.path)) return undefined
       if (range.isCheckpointWrong) await checkpoint.set(log.topic, log.partition, range.firstDirtyOffset)
@@ -295,12 +295,12 @@ export class LogCleaner {
   // ---- cleaning ----
 
   async #clean({ log, range }: Candidate, signal: AbortSignal): Promise<void> {
-    const { disk, clock, logger, checkpointOf, beforeRound } = this.#options
+    const { disk, clock, logger, checkpointOf, checkpointOffsets } = this.#options
     const { threads, dedupeBufferBytes, ioBufferBytes, loadFactor } = this.#config
     const { topic, partition } = log
     const startedMs = clock.monotonicMs()
     try {
-      await beforeRound(log.directory)
+      await checkpointOffsets(log.directory)
       const keepsAllDeletes = this.#keepsAllDeletes(log)
       const result = await cleanLog(log, range, {
         keepsAllDeletes,

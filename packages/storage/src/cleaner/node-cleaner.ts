@@ -16,8 +16,8 @@ export interface NodeCleanerOptions {
   readonly directories: readonly string[]
   readonly logs: () => Iterable<CleanableLog>
   readonly isFullyReplicated?: (log: CleanableLog) => boolean
-  /** Checkpoints a log directory's offsets before a compaction round. See `LogCleanerOptions`. */
-  readonly beforeRound: (directory: string) => Promise<void>
+  /** See `LogCleanerOptions`. */
+  readonly checkpointOffsets: (directory: string) => Promise<void>
   readonly onFailure: (directory: string, error: StorageError) => void
 }
 

@@ -402,7 +402,7 @@ export class LogManager {
       logs: () =>
         online.flatMap(({ logs }) => [...logs].filter((log) => log.config.isCompacted).map((log) => log.cleanable)),
       isFullyReplicated: (log) => this.isFullyReplicated(log),
-      beforeRound: async (directory) => {
+      checkpointOffsets: async (directory) => {
         const { recoveryPoints, logStartOffsets } = this.#logs.directoryAt(directory)
         await recoveryPoints.write()
         await logStartOffsets.write()

@@ -29,8 +29,8 @@ export interface LoadOptions extends RecoveryRules {
   readonly config: LogConfig
   /**
    * Makes the partition directory, its entries and its topic ID durable. If provided, an empty log defers that until
-   * its first write, so thousands of empty partitions can be created, recovered and closed without an fsync. Only
-   * the close that follows a recovery syncs them.
+   * its first write, so thousands of empty partitions can be created, recovered and closed without an fsync. After a
+   * recovery, the first full flush or the close syncs them.
    */
   readonly syncFolder?: () => Promise<void>
 }

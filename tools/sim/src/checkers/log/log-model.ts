@@ -276,7 +276,7 @@ export class LogModel {
     for (const batch of this.pending) {
       if (batch.producerId >= 0 && this.#fitsBelow(batch, this.logStart)) this.withUnreadBatch.add(batch.producerId)
     }
-    // An interrupted truncation may also have removed a batch that was written, although its flush had failed.
+    // An interrupted truncation may also have removed a written batch whose flush was in flight or had failed.
     if (this.truncatedTo !== undefined) this.ghosts = [...new Set([...this.ghosts, ...this.pending])]
     this.pending = []
     noteSituation(
