@@ -122,6 +122,9 @@ export class TaskState {
   }
 
   async #load(): Promise<void> {
+    // A killed process may have replaced or deleted the checkpoint without a sync. A power loss must not bring the old
+    // checkpoint back after its files have been deleted and their names used again.
+    await this.#parts.disk.syncDirectory(this.#parts.path)
     const manifest = await readManifest(this.#parts.disk, this.#parts.path)
     this.savedMs = (await this.#parts.disk.stat(`${this.#parts.path}/${MANIFEST_FILE}`))?.modifiedMs
     this.#offsets = new Map(manifest.offsets)
