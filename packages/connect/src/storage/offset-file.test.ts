@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { World } from '@ottla/platform/simulated'
 import { temporaryDirectory } from '@ottla/platform/testing'
 import { afterAll, expect, test } from 'vitest'
 import { defaultPlatform } from '../define/context.ts'
@@ -29,6 +30,18 @@ test("imports Java's offset file with exact numbers, finds a partition in any fi
   expect(Object.keys(JSON.parse(readFileSync(path, 'utf8')))).toEqual(['["db",{"table":"t","protocol":"1"}]'])
   expect(await (await open(readFileSync(path))).all('db')).toEqual([{ partition, offset: { id: 9007199254740995n } }])
   expect(readFileSync(`${path}.java`)).toEqual(ofJava)
+})
+
+test.each([1, 2, 3, 4])('imported offsets survive a power loss if Java did not sync them (seed %i)', (seed) => {
+  const world = new World(seed)
+  const node = world.node('a')
+  return world.run(async () => {
+    await (await node.platform.disk.open('/offsets', 'create')).write([ofJava], 0)
+    await openOffsetFile('/offsets', node.platform)
+    node.crash()
+    node.restart()
+    expect(await (await openOffsetFile('/offsets', node.platform)).all('db')).toHaveLength(1)
+  })
 })
 
 test('reads the indented JSON of earlier releases', async () => {
