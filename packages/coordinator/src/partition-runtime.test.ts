@@ -244,6 +244,22 @@ describe('a write that fails', () => {
       expect(shards.length).toBeLessThan(8)
     }))
 
+  it('pauses after a slow reload for as long as that reload took', () =>
+    scene(async ({ world, log, runtime }) => {
+      const startsMs: number[] = []
+      log.producers = async () => {
+        startsMs.push(world.nowMs)
+        await world.sleep(1000)
+        return []
+      }
+      for (const word of ['one', 'two']) {
+        log.failNext('NOT_ENOUGH_REPLICAS')
+        await expect(runtime.runWhenLoaded(put('a', word))).rejects.toThrow()
+      }
+      expect(await runtime.runWhenLoaded(put('a', 'three'))).toBe('three')
+      expect(startsMs[1]! - startsMs[0]!).toBeCloseTo(2000, -2)
+    }))
+
   it('does not reload a partition that was closed during the backoff', () =>
     scene(async ({ world, log, runtime, shards }) => {
       for (const word of ['one', 'two']) {

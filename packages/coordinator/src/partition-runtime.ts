@@ -78,8 +78,8 @@ export class PartitionRuntime<State extends Shard> {
   #appending: Promise<unknown> = Promise.resolve()
   /** Incremented on each load, failed write and close, so that callbacks of an earlier incarnation of the shard are ignored. */
   #incarnation = 0
-  /** When the last reload after a failed write began or will begin, on the monotonic clock. */
-  #reloadMs = Number.NEGATIVE_INFINITY
+  /** The earliest time of the next reload after a failed write, on the monotonic clock. */
+  #nextReloadMs = Number.NEGATIVE_INFINITY
   readonly #afterLoad: (() => void)[] = []
 
   constructor(options: PartitionRuntimeOptions<State>) {
@@ -120,6 +120,9 @@ export class PartitionRuntime<State extends Shard> {
       this.#shard = shard
       this.#timers = timers
       this.#status = 'active'
+      // A long log must not keep the broker loading all the time, so the pause is at least as long as the reload.
+      const loadedMs = clock.monotonicMs()
+      if (incarnation > 1) this.#nextReloadMs = Math.max(this.#nextReloadMs, loadedMs + (loadedMs - startedMs))
       shard.loaded()
       for (const run of this.#afterLoad.splice(0)) run()
       const durationMs = Math.round(clock.monotonicMs() - startedMs)
@@ -387,8 +390,9 @@ export class PartitionRuntime<State extends Shard> {
     this.#incarnation += 1
     this.#dropShard(answer)
     const nowMs = clock.monotonicMs()
-    this.#reloadMs = Math.max(nowMs, this.#reloadMs + RELOAD_INTERVAL_MS_MIN)
-    if (this.#reloadMs > nowMs) this.#loadAfter(this.#reloadMs - nowMs)
+    const reloadMs = Math.max(nowMs, this.#nextReloadMs)
+    this.#nextReloadMs = reloadMs + RELOAD_INTERVAL_MS_MIN
+    if (reloadMs > nowMs) this.#loadAfter(reloadMs - nowMs)
     else void this.load()
   }
 
