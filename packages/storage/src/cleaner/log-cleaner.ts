@@ -279,8 +279,10 @@ export class LogCleaner {
     const { checkpointOf, checkpointOffsets } = this.#options
     const checkpoint = checkpointOf(log.directory)
     try {
-      const range = await cleanableRange(log, checkpoint.get(log.topic, log.partition), nowMs)
-      if (range.isCheckpointWrong) await checkpointOffsets(log.directory)
+      const cleanOffset = checkpoint.get(log.topic, log.partition)
+      const range = await cleanableRange(log, cleanOffset, nowMs)
+      // Only a higher checkpoint relies on the log start offset. A lower one must be set even if the disk is full.
+      if (cleanOffset !== undefined && range.firstDirtyOffset > cleanOffset) await checkpointOffsets(log.directory)
       // The checkpoint of a log that was truncated or deleted meanwhile must not return.
       if (this.#disturbed.has(log.path)) return undefined
       if (range.isCheckpointWrong) await checkpoint.set(log.topic, log.partition, range.firstDirtyOffset)

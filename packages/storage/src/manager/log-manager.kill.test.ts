@@ -87,12 +87,14 @@ test.each([false, true])('a producer is still known after its segment is deleted
 
 test('a shutdown is not clean while a log that needs recovery cannot be opened', () =>
   withLog(
-    async ({ node, log, startAfter }) => {
+    async ({ world, node, log, startAfter }) => {
       await log.append(testBatch(3), fromClient)
       await node.platform.disk.remove(`${log.path}/partition.metadata`)
       const second = await startAfter('kill')
       expect(second.log).toBeUndefined()
       await second.manager.shutdown({ brokerEpoch: 1 })
+      const warning = world.log.lines().find(({ message }) => message.includes('not marked clean'))
+      expect(warning).toMatchObject({ level: 'warn', fields: { directory: '/a', paths: [log.path] } })
       expect((await startAfter('crash')).manager.previousBrokerEpoch).toBeUndefined()
     },
     { seeds: 1 },
@@ -111,6 +113,26 @@ test('records do not count as compacted because of a deletion that the kill has 
       log.incrementLogStartOffset(6)
       while (!node.disk.volume.find('/a/cleaner-offset-checkpoint')) await world.sleep(1)
       expect((await startAfter('kill')).log.logStartOffset).toBe(6)
+    },
+    { seeds: 1, config: { ...testLogConfig, isCompacted: true, minCleanableDirtyRatio: 0 } },
+  ))
+
+test('the cleaner checkpoint of a log that has lost its segments is lowered even on a full disk', () =>
+  withLog(
+    async ({ world, node, log, startAfter }) => {
+      const readCheckpoint = () => Buffer.from(node.disk.volume.content('/a/cleaner-offset-checkpoint')).toString()
+      await log.append(testBatch(9), fromClient)
+      await log.roll()
+      await log.flush()
+      log.advanceHighWatermark(9)
+      await world.sleep(2000)
+      expect(readCheckpoint()).toContain('t 0 9')
+      const { disk } = node.platform
+      for (const { name } of await disk.list(log.path)) if (/^\d/.test(name)) await disk.remove(`${log.path}/${name}`)
+      node.disk.faults.add({ operations: ['write'], path: /^\/a\/[a-z-]+\.tmp/, kind: 'full' })
+      await startAfter('kill')
+      await world.sleep(2000)
+      expect(readCheckpoint()).toContain('t 0 0')
     },
     { seeds: 1, config: { ...testLogConfig, isCompacted: true, minCleanableDirtyRatio: 0 } },
   ))

@@ -433,7 +433,13 @@ export class LogManager {
     const { logger, config, disk } = this.#environment
     // Many logs close together, so that the disk can combine their syncs. Each of them keeps a segment file open.
     const together = Math.floor(segmentFilesMax(disk, config) / 2 / this.#logs.directories.length)
-    let isClean = directory.failure === undefined && !this.#opener.hasUnopened(directory)
+    const paths = this.#opener.listUnrecovered(directory)
+    if (paths.length > 0)
+      logger.warn(
+        { directory: directory.path, paths },
+        'log directory is not marked clean, because logs were not recovered',
+      )
+    let isClean = directory.failure === undefined && paths.length === 0
     await inParallel([...directory.logs], Math.max(together, config.recoveryParallelism), async (log) => {
       try {
         await log.close()

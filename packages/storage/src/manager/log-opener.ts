@@ -80,14 +80,14 @@ export class LogOpener {
   }
 
   /**
-   * Whether a log in this directory failed to open after an unclean shutdown, or for a transient reason. That log was not
-   * recovered, so the directory must not be marked clean.
+   * Returns the paths of the logs in this directory that failed to open after an unclean shutdown, or for a transient reason.
+   * They were not recovered, so the directory must not be marked clean.
    */
-  hasUnopened(directory: LogDirectoryState): boolean {
-    return [...this.#rejected].some(
-      ([path, { isTransient }]) =>
-        (isTransient || !directory.wasCleanShutdown) && path.startsWith(directory.pathOf('')),
-    )
+  listUnrecovered(directory: LogDirectoryState): string[] {
+    return [...this.#rejected]
+      .filter(([, { isTransient }]) => isTransient || !directory.wasCleanShutdown)
+      .map(([path]) => path)
+      .filter((path) => path.startsWith(directory.pathOf('')))
   }
 
   /** Opens the logs in all directories. A log that fails to open is reported and left untouched. */
