@@ -1,5 +1,7 @@
 import { open } from 'node:fs/promises'
 import { ConnectError, schemas } from '@ottla/connect-data'
+import { syncPath } from '@ottla/platform/internal/sync-path'
+import { NodeDisk } from '@ottla/platform/node'
 import { z } from 'zod'
 import type { SinkTask } from '../define/connector.ts'
 import { defineSink, defineSource } from '../define/define.ts'
@@ -80,6 +82,12 @@ async function appendTo(path: string): Promise<SinkTask> {
   const handle = await open(path, 'a')
   // Devices and pipes cannot be synced.
   const isFile = (await handle.stat()).isFile()
+  try {
+    if (isFile) await syncPath(new NodeDisk(), path)
+  } catch (error) {
+    await handle.close()
+    throw error
+  }
   const encoder = new LineEncoder()
   return {
     put: async (records) => {

@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { ConfigError } from '@ottla/connect-data'
-import { type Disk, DiskError, type Platform } from '@ottla/platform'
+import type { Disk, Platform } from '@ottla/platform'
+import { syncPath } from '@ottla/platform/internal/sync-path'
 import { isJavaOffsetFile, readJavaOffsetFile } from './java-offset-file.ts'
 import { offsetsText, TextOffsetStore } from './offset-store.ts'
 
@@ -15,7 +16,8 @@ export async function openOffsetFile(
   const save = (text: string) => replaceFile(disk, path, Buffer.from(text))
   try {
     await disk.makeDirectory(dirname(path))
-    await syncDirectoriesAbove(disk, path)
+    // A source may discard its data up to the offset that it reads, so a power loss must not bring back older offsets.
+    await syncPath(disk, path)
     const bytes = (await disk.stat(path)) === undefined ? new Uint8Array(0) : await disk.readFile(path)
     if (!isJavaOffsetFile(bytes)) return new TextOffsetStore(new TextDecoder().decode(bytes), save)
     const store = new TextOffsetStore(offsetsText(readJavaOffsetFile(bytes)), save)
@@ -27,21 +29,6 @@ export async function openOffsetFile(
     return store
   } catch (cause) {
     throw new ConfigError(`the offset file ${path} cannot be read: ${(cause as Error).message}`, { cause })
-  }
-}
-
-/**
- * Makes every name in a path durable. Its directories may be new, and a killed worker may have replaced the file without
- * a sync. A source may discard its data up to the offset that it reads, so a power loss must not undo either change.
- */
-async function syncDirectoriesAbove(disk: Disk, path: string): Promise<void> {
-  for (let child = path; dirname(child) !== child; child = dirname(child)) {
-    try {
-      await disk.syncDirectory(dirname(child))
-    } catch (error) {
-      // A worker may only have permission to pass through a directory, such as /home. It has created nothing there.
-      if (!(error instanceof DiskError && error.kind === 'denied')) throw error
-    }
   }
 }
 

@@ -3,6 +3,8 @@ import { copyFile, mkdir, open, readdir, rename, rm, rmdir, stat, writeFile } fr
 import { dirname, join, parse, resolve } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { JavaPattern } from '@ottla/connect/formats'
+import { syncPath } from '@ottla/platform/internal/sync-path'
+import { NodeDisk } from '@ottla/platform/node'
 import type { FolderSettings } from './settings.ts'
 
 export interface InputFile {
@@ -122,6 +124,7 @@ async function move(from: string, wanted: string): Promise<string> {
     await copyFile(from, to, constants.COPYFILE_EXCL)
     const copy = await open(to, 'r')
     await copy.sync().finally(() => copy.close())
+    await syncPath(new NodeDisk(), to)
     await rm(from)
   }
   return to

@@ -1,5 +1,5 @@
-import { dirname } from 'node:path'
 import { type Clock, type Disk, type Logger, Mutex, type Random } from '@ottla/platform'
+import { syncPath } from '@ottla/platform/internal/sync-path'
 import { StreamsError } from '../errors.ts'
 import { BlockCache } from './block-cache.ts'
 import { claimFolder, type InstanceFolder, lockFolder } from './instance-folder.ts'
@@ -55,7 +55,9 @@ export class StateDirectory {
         ? await lockFolder(applicationId, stateDir, options.logger)
         : claimFolder(disk, applicationId, stateDir)
     try {
-      await makeDurableFolder(folder.disk, folder.path)
+      await folder.disk.makeDirectory(folder.path)
+      // This includes the instance's own directory, and so the task directories of a killed process.
+      await syncPath(folder.disk, `${folder.path}/${PROCESS_ID_FILE}`)
       return new StateDirectory(options, folder, await loadProcessId(folder, options.random))
     } catch (error) {
       folder.release()
@@ -162,7 +164,10 @@ export class StateDirectory {
       this.#open.delete(taskId)
       this.#closedAtMs.set(taskId, this.#options.clock.monotonicMs())
     }
-    await makeDurableFolder(disk, path)
+    if ((await disk.stat(path)) === undefined) {
+      await disk.makeDirectory(path)
+      await disk.syncDirectory(this.path)
+    }
     const state = await TaskState.open({ disk, path, cache: this.#cache, writeBuffers: this.#writeBuffers, onClosed })
     this.#open.set(taskId, state)
     return state
@@ -184,13 +189,6 @@ export class StateDirectory {
 
 function isCorruption(error: unknown): error is StateFailure {
   return error instanceof StateFailure && error.isCorruption
-}
-
-async function makeDurableFolder(disk: Disk, path: string): Promise<void> {
-  if ((await disk.stat(path)) !== undefined) return
-  await makeDurableFolder(disk, dirname(path))
-  await disk.makeDirectory(path)
-  await disk.syncDirectory(dirname(path))
 }
 
 async function loadProcessId({ disk, path }: InstanceFolder, random: Random): Promise<Uint8Array> {

@@ -2,6 +2,8 @@ import { open } from 'node:fs/promises'
 import { Client, type ClientOptions, type Producer, settingsByOwner } from '@ottla/client'
 import { ConnectError, type ConnectorContext } from '@ottla/connect'
 import { definedEntries, ensureTopic, withPrefix } from '@ottla/connect/parts'
+import { syncPath } from '@ottla/platform/internal/sync-path'
+import { NodeDisk } from '@ottla/platform/node'
 import { messageOf } from '../../../sql/sql-error.ts'
 import { type BinlogSettings, FILE_HISTORY } from '../binlog-settings.ts'
 
@@ -27,6 +29,9 @@ function fileStore(path: string): HistoryStore {
     async *read() {
       const file = await open(path, 'a+')
       try {
+        // Offsets will rely on these records, which a killed worker may not have synced.
+        await file.sync()
+        await syncPath(new NodeDisk(), path)
         for await (const line of file.readLines({ start: 0, autoClose: false })) if (line !== '') yield line
       } finally {
         await file.close()
