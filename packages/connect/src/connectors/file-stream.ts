@@ -38,7 +38,7 @@ export const fileStreamSource = defineSource({
     return true
   },
   listTopics: ({ topic }) => [topic],
-  start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger, reportGap }) => {
+  start: async ({ file, topic, 'batch.size': batchSize }, { offsetOf, logger, reportGap, reportWait }) => {
     const sourcePartition = file ? { filename: file } : null
     const stored = sourcePartition && (await offsetOf(sourcePartition))
     // A file can be written again with the same lines.
@@ -46,14 +46,17 @@ export const fileStreamSource = defineSource({
       reportGap?.({ code: 'ROWS_MAYBE_SKIPPED', subject: String(file), at, detail })
     const lines = new LineReader(file || undefined, Number(stored?.position ?? 0), logger, onRotation)
     return {
-      poll: async () =>
-        (await lines.read(batchSize)).map(({ text, end }) => ({
+      poll: async () => {
+        const batch = await lines.read(batchSize)
+        reportWait?.(lines.isMissing ? `the file ${file} does not exist` : null)
+        return batch.map(({ text, end }) => ({
           topic,
           valueSchema,
           value: text,
           sourcePartition,
           sourceOffset: { position: end },
-        })),
+        }))
+      },
       stop: () => lines.close(),
     }
   },

@@ -43,6 +43,11 @@ export class LineReader {
     this.#logger = logger
   }
 
+  /** Whether the last read found no file. */
+  get isMissing(): boolean {
+    return this.#path !== undefined && this.#handle === undefined
+  }
+
   async read(countMax: number): Promise<Line[]> {
     const name = this.#path ?? 'standard input'
     for (;;) {
