@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs'
+import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { World } from '@ottla/platform/simulated'
 import { temporaryDirectory } from '@ottla/platform/testing'
@@ -56,3 +56,22 @@ test.each([ofJava.subarray(0, -9), '{"a":', '{"a":1}'])(
     expect(readFileSync(path)).toEqual(Buffer.from(content))
   },
 )
+
+test('writes through a symbolic link, even before its target exists', async () => {
+  const link = join(folder, 'link')
+  symlinkSync('volume/offsets', link)
+  for (const position of [4, 8]) {
+    await (await openOffsetFile(link, defaultPlatform())).put('in', [
+      { partition: { file: 'a' }, offset: { position } },
+    ])
+    const target = await openOffsetFile(join(folder, 'volume', 'offsets'), defaultPlatform())
+    expect(await target.get('in', { file: 'a' })).toEqual({ position })
+    expect(lstatSync(link).isSymbolicLink()).toBe(true)
+  }
+})
+
+test('rejects a symbolic link to itself', async () => {
+  const link = join(folder, 'loop')
+  symlinkSync('loop', link)
+  await expect(openOffsetFile(link, defaultPlatform())).rejects.toThrow(/loop cannot be read.*symbolic links/)
+})
