@@ -1,11 +1,9 @@
-import { open } from 'node:fs/promises'
 import { Client, type ClientOptions, type Producer, settingsByOwner } from '@ottla/client'
 import { ConnectError, type ConnectorContext } from '@ottla/connect'
 import { definedEntries, ensureTopic, withPrefix } from '@ottla/connect/parts'
-import { syncPath } from '@ottla/platform/internal/sync-path'
-import { NodeDisk } from '@ottla/platform/node'
 import { messageOf } from '../../../sql/sql-error.ts'
 import { type BinlogSettings, FILE_HISTORY } from '../binlog-settings.ts'
+import { appendToHistoryFile, readHistoryFile } from './history-file.ts'
 
 /** Stores the records of the schema history, each of which is a JSON document. */
 export interface HistoryStore {
@@ -19,33 +17,12 @@ export interface HistoryStore {
 }
 
 export function openHistoryStore(settings: BinlogSettings, context: ConnectorContext): HistoryStore {
-  const isFile = settings['schema.history.internal'] === FILE_HISTORY
-  return isFile ? fileStore(settings['schema.history.internal.file.filename']) : new TopicStore(settings, context)
-}
-
-function fileStore(path: string): HistoryStore {
+  if (settings['schema.history.internal'] !== FILE_HISTORY) return new TopicStore(settings, context)
+  const path = settings['schema.history.internal.file.filename']
   return {
     description: `the file ${path}`,
-    async *read() {
-      const file = await open(path, 'a+')
-      try {
-        // Offsets will rely on these records, which a killed worker may not have synced.
-        await file.sync()
-        await syncPath(new NodeDisk(), path)
-        for await (const line of file.readLines({ start: 0, autoClose: false })) if (line !== '') yield line
-      } finally {
-        await file.close()
-      }
-    },
-    async append(records) {
-      const file = await open(path, 'a')
-      try {
-        await file.appendFile(records.map((record) => `${record}\n`).join(''))
-        await file.sync()
-      } finally {
-        await file.close()
-      }
-    },
+    read: () => readHistoryFile(path),
+    append: (records) => appendToHistoryFile(path, records),
     close: () => Promise.resolve(),
   }
 }
