@@ -52,6 +52,8 @@ export class KafkaRecorder {
     let result = this.#cache.get(key)
     if (result === undefined) {
       result = await this.#run(job)
+      // A busy machine can cause a timeout too. An endless loop also recurs in a new JVM, which gets more time.
+      if (result.includes(KAFKA_HANGS)) result = await this.#run(job)
       this.#cache.set(key, result)
       // Do not cache a timeout on disk, because a busy machine may have caused it.
       if (!result.includes(KAFKA_HANGS)) appendFileSync(this.#cacheFile, `\n${key}\t${result}\tend`)
