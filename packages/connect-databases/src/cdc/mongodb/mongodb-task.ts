@@ -14,7 +14,7 @@ import { nameFilter } from '../../sql/settings.ts'
 import { isTransient } from '../../sql/sql-error.ts'
 import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
-import { reportLostDeletes } from '../events/lost-deletes.ts'
+import { LOST_DELETES_REMEDY, reportLostDeletes } from '../events/lost-deletes.ts'
 import { captureFailure } from '../events/retry.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
 import { checkOffset, findStartOffset } from './change-stream.ts'
@@ -85,7 +85,7 @@ export class MongodbTask implements SourceTask {
       if (!isPositionLost(error)) throw captureFailure(settings, error)
       if (settings['snapshot.mode'] !== 'when_needed') {
         throw new ConnectError(
-          `the connector's resume token is no longer available in the oplog, so changes are missing. Reset the connector's offsets or set snapshot.mode=when_needed to take a new snapshot. ${error.message}`,
+          `the connector's resume token is no longer available in the oplog, so changes are missing. Reset the connector's offsets or set snapshot.mode=when_needed to take a new snapshot. ${LOST_DELETES_REMEDY}. ${error.message}`,
         )
       }
       context.logger.warn(

@@ -545,9 +545,43 @@ describe.for([
     const offset = await snapshot()
     rmSync(join(folder, database))
     await sql("INSERT INTO t VALUES (2, 'b')")
-    await expect(start({}, offset)).rejects.toThrow('has no schema history')
+    await expect(start({}, offset)).rejects.toThrow(/has no schema history.*cannot show deleted rows/)
     for (const mode of ['recovery', 'initial'])
       expect((await take(await start({ 'snapshot.mode': mode }, offset), 1)).map(summarize)).toEqual(['c 2'])
+  })
+
+  test.for([
+    'ALTER TABLE pairs MODIFY a int AFTER b',
+    'ALTER TABLE pairs MODIFY a int unsigned',
+    'ALTER TABLE pairs RENAME COLUMN a TO b, RENAME COLUMN b TO a',
+    'DROP TABLE pairs; CREATE TABLE pairs (id int PRIMARY KEY, b int, a int)',
+    'CREATE TABLE new (id int PRIMARY KEY, b int, a int); RENAME TABLE pairs TO old, new TO pairs',
+  ])('rejects a recovery whose definitions would misread the rows before: %s', async (statements) => {
+    await sql('CREATE TABLE pairs (id int PRIMARY KEY, a int, b int)')
+    const offset = await snapshot()
+    rmSync(join(folder, database))
+    await sql(`INSERT INTO pairs VALUES (1, -10, 20); DELETE FROM pairs; FLUSH BINARY LOGS; ${statements}`)
+    const recovery = { 'snapshot.mode': 'recovery' }
+    await expect(start(recovery, offset)).rejects.toThrow(
+      `definition of ${database}.pairs has changed since the offset`,
+    )
+    await expect(start({}, offset)).rejects.toThrow('has no schema history')
+    await expect(start({ ...recovery, 'inconsistent.schema.handling.mode': 'warn' }, offset)).resolves.toBeDefined()
+  })
+
+  test('recovers if the binlog has nothing new, or only DDL that changes no stored columns', async () => {
+    const offset = await snapshot()
+    const recover = () => {
+      rmSync(join(folder, database))
+      return start({ 'snapshot.mode': 'recovery', 'table.exclude.list': '.*other' }, offset)
+    }
+    await sql('SET sql_log_bin = 0; CREATE TABLE other (a int); SET sql_log_bin = 1')
+    await recover()
+    await stopAll()
+    await sql(`INSERT INTO t VALUES (2, 'b'); ALTER TABLE t ADD INDEX (id); ALTER TABLE other ADD b int;
+      CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (3); ALTER TABLE u ADD a int; INSERT INTO u VALUES (4, 5)`)
+    const rows = (await take(await recover(), 3)).map((record) => eventOf(record).after)
+    expect(rows).toEqual([{ id: 2, name: 'b' }, { id: 3 }, { id: 4, a: 5 }])
   })
 
   test.for([

@@ -1,10 +1,10 @@
-import { isUtf8 } from 'node:buffer'
 import { isDeepStrictEqual } from 'node:util'
 import { ConnectError, type SourcePosition } from '@ottla/connect'
 import { assert, pushAll } from '@ottla/platform'
 import { SqlError } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, RowChange } from '../events/change-events.ts'
+import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
 import { nameOfTable } from '../events/table-selection.ts'
 import type { Signals } from '../signals/signals.ts'
 import {
@@ -16,7 +16,6 @@ import {
   parseMariadbGtid,
   parseMysqlGtid,
   parsePreviousGtids,
-  parseQuery,
   parseRows,
   type Rows,
 } from './binlog/binlog-events.ts'
@@ -30,6 +29,7 @@ import { BATCH_BYTES_MAX, type BinlogSession } from './binlog-session.ts'
 import { type CascadedDelete, planCascadedDelete } from './cascaded-deletes.ts'
 import { Cascades } from './cascades.ts'
 import type { CopiedTables } from './copied-tables.ts'
+import { readStatement } from './logged-statement.ts'
 import { MappedTables } from './mapped-tables.ts'
 import { applyStatement, movesRows, type StatementEffect } from './schema/ddl-statements.ts'
 import type { HistoryRecord } from './schema/schema-history.ts'
@@ -38,7 +38,6 @@ import type { ServerConnection } from './server/server-connection.ts'
 import { findMariadbGtids, listLogFiles } from './server/server-state.ts'
 import { PositionLostError } from './start-position.ts'
 import type { Cell } from './values/cell.ts'
-import { textDecoder } from './values/character-sets.ts'
 
 /** The parts of a rows event that are the same for each of its rows. */
 interface RowsEvent {
@@ -395,9 +394,7 @@ export class BinlogReader {
   }
 
   #handleQuery(event: BinlogEvent): void {
-    const { threadId, database, sql: bytes, clientCollationId, sqlMode } = parseQuery(event)
-    const charset = isUtf8(bytes) ? undefined : this.#session.server.charsets.get(clientCollationId ?? 0)
-    const sql = textDecoder(charset === undefined || charset === 'binary' ? 'utf8' : charset)(bytes, 0, bytes.length)
+    const { sql, database, sqlMode, threadId } = readStatement(event, this.#session.server)
     if (sql === 'BEGIN' || sql.startsWith('XA START')) {
       if (!this.#progress.isInTransaction) this.#begin(event)
       this.#thread = threadId
@@ -485,7 +482,7 @@ export class BinlogReader {
     const place = `${this.#stream.file}:${event.start}`
     if (id !== undefined && hasTable(id) && !settings['schema.history.internal.skip.unparseable.ddl']) {
       throw new ConnectError(
-        `the DDL for ${nameOfTable(id)} at ${place} cannot be applied: ${error.message}. Exclude the table, or reset the connector's offsets to take a new snapshot`,
+        `the DDL for ${nameOfTable(id)} at ${place} cannot be applied: ${error.message}. Exclude the table, or reset the connector's offsets to take a new snapshot. ${LOST_DELETES_REMEDY}`,
         { cause: error },
       )
     }

@@ -14,7 +14,7 @@ import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { TableCopies } from '../copy/table-copies.ts'
 import { SKIPPED_TO_SNAPSHOT } from '../events/capture-settings.ts'
 import type { ChangeEvent } from '../events/change-events.ts'
-import { reportLostDeletes } from '../events/lost-deletes.ts'
+import { LOST_DELETES_REMEDY, reportLostDeletes } from '../events/lost-deletes.ts'
 import { captureFailure } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, type TableId } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
@@ -25,11 +25,12 @@ import { BinlogReader } from './binlog-reader.ts'
 import { BinlogSession } from './binlog-session.ts'
 import type { BinlogSettings } from './binlog-settings.ts'
 import { type BinlogCopies, CopiedTables } from './copied-tables.ts'
+import { recoverHistory } from './history-recovery.ts'
 import { RequestedReads } from './requested-reads.ts'
 import { openHistoryStore } from './schema/history-store.ts'
 import { SchemaHistory } from './schema/schema-history.ts'
 import { recordSchemas, SnapshotReader, type TableToRead } from './snapshot-reader.ts'
-import { beginSnapshot, readSchemas } from './snapshot-schemas.ts'
+import { beginSnapshot } from './snapshot-schemas.ts'
 import { checkOffset, findEarliestOffset, PositionLostError } from './start-position.ts'
 import type { Cell } from './values/cell.ts'
 
@@ -200,10 +201,10 @@ export class BinlogTask implements SourceTask {
     if (hasHistory || position === undefined || this.#mode === 'never') return
     if (!isRecovery) {
       throw new ConnectError(
-        `the connector has an offset, but ${this.#history.store.description} has no schema history. If no table has changed since the offset, set snapshot.mode=recovery. Otherwise reset the connector's offsets`,
+        `the connector has an offset, but ${this.#history.store.description} has no schema history. If no table has changed since the offset, set snapshot.mode=recovery. Otherwise reset the connector's offsets. ${LOST_DELETES_REMEDY}`,
       )
     }
-    await recordSchemas(session, { ...(await readSchemas(session, false)), position })
+    await recoverHistory(session, position)
   }
 
   /** Discards an offset that the binlog no longer has, if the snapshot mode allows that. */

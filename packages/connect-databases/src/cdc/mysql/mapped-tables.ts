@@ -1,6 +1,7 @@
 import { ConnectError } from '@ottla/connect'
 import { assert, pushAll } from '@ottla/platform'
 import type { CapturedTable } from '../events/captured-table.ts'
+import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import { type BinlogEvent, parseTableMap, type TableMap, tableNumberOf } from './binlog/binlog-events.ts'
 import { type CellDecoder, cellDecoder } from './binlog/row-decoder.ts'
@@ -138,7 +139,7 @@ export class MappedTables {
     }
     if (mode === 'fail') {
       throw new ConnectError(
-        `the rows of ${nameOfTable(id)} do not match the schema history: ${reason}. Exclude the table, or reset the connector's offsets to take a new snapshot. If no table has changed since the connector's offset, a new history with snapshot.mode=recovery is enough`,
+        `the rows of ${nameOfTable(id)} do not match the schema history: ${reason}. Exclude the table, or reset the connector's offsets to take a new snapshot. ${LOST_DELETES_REMEDY}. If no table has changed since the connector's offset, a new history with snapshot.mode=recovery is enough`,
       )
     }
     const fields = { table: nameOfTable(id), reason }

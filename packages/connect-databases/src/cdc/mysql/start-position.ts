@@ -1,6 +1,7 @@
 /** Finds the position from which the binlog is read, and checks that the server still has it. */
 
 import { ConnectError } from '@ottla/connect'
+import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
 import { FILE_START } from './binlog/binlog-stream.ts'
 import { GtidSet } from './binlog/gtid-set.ts'
 import { type BinlogOffset, parseBinlogOffset } from './binlog-offset.ts'
@@ -13,7 +14,7 @@ export class PositionLostError extends ConnectError {
 
   constructor(reason: string) {
     super(
-      `the binlog at the connector's offset is not available: ${reason}. Changes may be missing. Reset the connector's offsets or set snapshot.mode=when_needed to take a new snapshot`,
+      `the binlog at the connector's offset is not available: ${reason}. Changes may be missing. Reset the connector's offsets or set snapshot.mode=when_needed to take a new snapshot. ${LOST_DELETES_REMEDY}`,
     )
     this.reason = reason
   }

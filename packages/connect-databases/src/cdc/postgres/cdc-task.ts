@@ -13,7 +13,7 @@ import { pause } from '../../sql/pause.ts'
 import { explainFailure, isTransient, SqlError } from '../../sql/sql-error.ts'
 import { TableCopies } from '../copy/table-copies.ts'
 import { type ChangeEvent, ChangeEvents } from '../events/change-events.ts'
-import { reportLostDeletes } from '../events/lost-deletes.ts'
+import { LOST_DELETES_REMEDY, reportLostDeletes } from '../events/lost-deletes.ts'
 import { captureFailure } from '../events/retry.ts'
 import { isSignalTable, nameOfTable, orderForSnapshot, snapshotQueryOf } from '../events/table-selection.ts'
 import { SignalChannels } from '../signals/signal-channels.ts'
@@ -343,17 +343,17 @@ export class CdcTask implements SourceTask {
     if (slot === undefined || slot.isLost) {
       const fate = slot === undefined ? 'is gone' : 'was invalidated by the server'
       return this.#reliesOnSlot
-        ? `the slot ${name} ${fate}, so the changes since the stored offset are lost. ${advice}`
+        ? `the slot ${name} ${fate}, so the changes since the stored offset are lost. ${advice}. ${LOST_DELETES_REMEDY}`
         : undefined
     }
     // The server would accept such a position, and skip all changes until its WAL reached it.
     if (commitLsn > logEnd)
-      return `the stored offset ${formatLsn(commitLsn)} is beyond the end of the log, ${formatLsn(logEnd)}. If this is another or a restored server, reset the connector's offsets`
+      return `the stored offset ${formatLsn(commitLsn)} is beyond the end of the log, ${formatLsn(logEnd)}. If this is another or a restored server, reset the connector's offsets. ${LOST_DELETES_REMEDY}`
     if (!this.#reliesOnSlot || this.#offset === undefined || slot.lsn <= commitLsn || slot.lsn <= (partial?.lsn ?? 0n))
       return undefined
     const positions = { slot: formatLsn(slot.lsn), offset: formatLsn(commitLsn) }
     if (boundsSlot && settings['offset.mismatch.strategy'] === 'trust_offset') {
-      return `the slot ${name} is at ${positions.slot}, after the stored offset ${positions.offset}, so the changes in between are lost. It was created again, or something else has read from it. ${advice}, or set offset.mismatch.strategy=trust_slot to continue without them`
+      return `the slot ${name} is at ${positions.slot}, after the stored offset ${positions.offset}, so the changes in between are lost. It was created again, or something else has read from it. ${advice}, or set offset.mismatch.strategy=trust_slot to continue without them. ${LOST_DELETES_REMEDY}`
     }
     context.logger.warn(
       positions,

@@ -4,6 +4,7 @@ import { explainFailure, SqlError } from '../../sql/sql-error.ts'
 import type { CopyState } from '../copy/copy-states.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import { type ChangeEvent, type Origin, type RowChange, withOldCells } from '../events/change-events.ts'
+import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import type { SignalChannels } from '../signals/signal-channels.ts'
 import { Signals } from '../signals/signals.ts'
@@ -391,7 +392,7 @@ export class ChangeReader {
     const changes: RowChange[] = []
     if (oldKey === 'unknown') {
       const lookup = { relation, transactionId, row: before!, keyIndexes: table.key.indexes }
-      const advice = "If its columns have changed since, reset the connector's offsets to take a new snapshot"
+      const advice = `If its columns have changed since, reset the connector's offsets to take a new snapshot. ${LOST_DELETES_REMEDY}`
       const current = await this.#currentRows
         .find({ ...lookup, indexes: [...relation.columns.keys()] })
         .catch(explainFailure(`cannot read ${table.describe(before!)}, whose key is deferrable`, advice))

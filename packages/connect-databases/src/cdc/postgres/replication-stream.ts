@@ -2,6 +2,7 @@ import { ConnectError } from '@ottla/connect'
 import { type PostgresClient, postgresError } from '../../postgres/postgres-client.ts'
 import { SqlError } from '../../sql/sql-error.ts'
 import { doubleQuoted, singleQuoted } from '../../sql/standard-sql.ts'
+import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
 import { decodeMessage, encodeStatus, formatLsn, type Message } from './pgoutput.ts'
 import { openClient, type Session } from './session.ts'
 
@@ -20,8 +21,7 @@ const OVERDUE_MS = 10_000
 const PAUSE_MS_MAX = 15_000
 
 const NOT_IN_STATE = '55000'
-const MISSING_PUBLICATION =
-  "The publication did not exist at the stored offset, so the changes since then cannot be read with it. Go back to the earlier publication.name, or reset the connector's offsets and drop its slot"
+const MISSING_PUBLICATION = `The publication did not exist at the stored offset, so the changes since then cannot be read with it. Go back to the earlier publication.name, or reset the connector's offsets and drop its slot. ${LOST_DELETES_REMEDY}`
 
 /** The stream has closed its connection because nobody read from it. This is not a failure. */
 export class StreamReleased extends Error {}

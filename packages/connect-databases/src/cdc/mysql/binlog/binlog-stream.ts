@@ -36,6 +36,8 @@ export class BinlogStream {
   file: string
   /** Whether the stream has left its first file. The server also names that file with a rotate event. */
   hasChangedFile = false
+  /** Whether the server has ended the stream. For the server ID 0, it does so at the end of its binlog. */
+  hasEnded = false
   #hasNamedFile = false
   readonly #connection: ServerConnection
   readonly #silenceMaxMs: number
@@ -82,6 +84,7 @@ export class BinlogStream {
       }
       const packet = this.#connection.nextRow(isStreamedPayload)
       if (packet === undefined) break
+      this.hasEnded = packet === null
       if (packet === null) throw new SqlError('the server ended the binlog stream', { kind: 'transient' })
       const event = this.#parse(packet)
       if (isStreamedPayload(packet))
