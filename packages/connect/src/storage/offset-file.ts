@@ -1,10 +1,7 @@
-import { lstatSync } from 'node:fs'
-import { readlink, realpath } from 'node:fs/promises'
-import { dirname, resolve } from 'node:path'
+import { dirname } from 'node:path'
 import { ConfigError } from '@ottla/connect-data'
-import { type Disk, type Platform, replaceContent } from '@ottla/platform'
+import { type Disk, DiskError, type Platform, replaceContent } from '@ottla/platform'
 import { syncPath } from '@ottla/platform/internal/sync-path'
-import { NodeDisk } from '@ottla/platform/node'
 import { isJavaOffsetFile, readJavaOffsetFile } from './java-offset-file.ts'
 import { offsetsText, TextOffsetStore } from './offset-store.ts'
 
@@ -17,8 +14,7 @@ export async function openOffsetFile(
   { disk, logger }: Pick<Platform, 'disk' | 'logger'>,
 ): Promise<TextOffsetStore> {
   try {
-    // Only a real disk has links.
-    const path = disk instanceof NodeDisk ? await followLinks(name) : name
+    const path = (await disk.followLinks?.(name)) ?? name
     const save = (text: string) => replaceFile(disk, path, Buffer.from(text))
     await disk.makeDirectory(dirname(path))
     // A source may discard its data up to the offset that it reads, so a power loss must not bring back older offsets.
@@ -33,7 +29,8 @@ export async function openOffsetFile(
     logger.info({ path, copy }, 'took over the offset file of a Java worker')
     return store
   } catch (cause) {
-    throw new ConfigError(`the offset file ${name} cannot be read: ${(cause as Error).message}`, { cause })
+    const { message } = ((cause instanceof DiskError && cause.cause) || cause) as Error
+    throw new ConfigError(`the offset file ${name} cannot be read: ${message}`, { cause })
   }
 }
 
@@ -41,15 +38,4 @@ export async function openOffsetFile(
 async function replaceFile(disk: Disk, path: string, bytes: Uint8Array): Promise<void> {
   await replaceContent(disk, path, bytes)
   await disk.syncDirectory(dirname(path))
-}
-
-/** Returns the file that a symbolic link names, which need not exist. A rename would replace the link instead. */
-async function followLinks(path: string): Promise<string> {
-  try {
-    return await realpath(path)
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error
-  }
-  if (!lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink()) return path
-  return followLinks(resolve(await realpath(dirname(path)), await readlink(path)))
 }

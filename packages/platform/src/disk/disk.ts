@@ -49,6 +49,11 @@ export interface Disk {
   stat(path: string): Promise<FileStatus | undefined>
   /** Whether an existing file with a lower-case name is also found in upper case, as is usual on macOS and Windows. */
   ignoresCase?(path: string): Promise<boolean>
+  /**
+   * Returns the file that a symbolic link names, which need not exist. Call it before replacing a user's file, because a
+   * rename replaces the link instead. A disk without links lacks it.
+   */
+  followLinks?(path: string): Promise<string>
   /** Makes creations, renames and removals in the directory durable. */
   syncDirectory(path: string): Promise<void>
   /**

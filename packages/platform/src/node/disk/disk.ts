@@ -1,4 +1,5 @@
 import fs from 'node:fs'
+import { dirname, resolve } from 'node:path'
 import type { DirectoryEntry, Disk, DiskFile, FileStatus, OpenMode } from '../../disk/disk.ts'
 import { codeOf } from '../system-error.ts'
 import { findBlockBytes } from './block-size.ts'
@@ -157,6 +158,19 @@ export class NodeDisk implements Disk {
 
   async ignoresCase(path: string): Promise<boolean> {
     return (await this.stat(path.replace(/[^/\\]+$/, (name) => name.toUpperCase()))) !== undefined
+  }
+
+  async followLinks(path: string): Promise<string> {
+    try {
+      // This rejects a cycle of links.
+      await fs.promises.stat(path).catch((error) => codeOf(error) === 'ENOENT' || Promise.reject(error))
+      let file = path
+      while (fs.lstatSync(file, { throwIfNoEntry: false })?.isSymbolicLink())
+        file = resolve(await fs.promises.realpath(dirname(file)), await fs.promises.readlink(file))
+      return file
+    } catch (error) {
+      throw diskError('stat', path, error)
+    }
   }
 
   syncDirectory(path: string): Promise<void> {
