@@ -17,9 +17,7 @@ import { judgeCluster } from './cluster/index.ts'
 import { type CompareOptions, compareBrokers } from './compare/index.ts'
 import { compareReplicatedDeletes } from './compare/replicated-deletes.ts'
 import { Conformance } from './conformance.ts'
-import { replayConnect } from './connect/replay.ts'
 import { addConnectWorkerCommands } from './connect/worker-commands.ts'
-import { replayConverters } from './converters/replay.ts'
 import { addDebeziumCommands } from './debezium/commands.ts'
 import { FailoverCluster } from './failover-cluster.ts'
 import { type FolderOptions, judgeFolder } from './folder/index.ts'
@@ -33,8 +31,6 @@ import { judgeLinkLimits } from './links/limits.ts'
 import { addOperatingCommands } from './operating/commands.ts'
 import { judgeCombinedNodes } from './quorum/combined-nodes.ts'
 import { judgeQuorum } from './quorum/index.ts'
-import { judgeRegistry } from './registry/index.ts'
-import { replayRecorded } from './registry/replay.ts'
 import { replayDeadLetters } from './release/dead-letters.ts'
 import { replayRequests } from './release/requests.ts'
 import { replaySettings } from './release/settings.ts'
@@ -57,7 +53,10 @@ interface BrokerChoice {
   bootstrap?: string
 }
 
-/** Runs the command line and returns the exit code. */
+/**
+ * Runs the command line and returns the exit code. Commands for Connect, Streams, SQL and the registry import their code when they
+ * run, so that a change there leaves the stored results of the other commands valid.
+ */
 export async function main(argv: readonly string[]): Promise<number> {
   let exitCode = 0
   const program = new Command('conformance')
@@ -323,6 +322,8 @@ export async function main(argv: readonly string[]): Promise<number> {
     .description('test a Schema Registry with the Confluent and KafkaJS registry clients; needs npm and pip')
     .action(async (folder: string | undefined, { url }: { url?: string }) => {
       const tell = (line: string) => process.stdout.write(`${line}\n`)
+      const { judgeRegistry } = await import('./registry/index.ts')
+      const { replayRecorded } = await import('./registry/replay.ts')
       const isGood = folder === undefined ? await judgeRegistry(url, tell) : replayRecorded(fromHere(folder), tell)
       exitCode = isGood ? 0 : 1
     })
@@ -334,6 +335,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .argument('<folder>', 'a folder with a converters.jsonl and a transforms.jsonl')
     .description('compare converters and transforms with recorded results of Kafka Connect')
     .action(async (folder: string) => {
+      const { replayConnect } = await import('./connect/replay.ts')
       exitCode = (await replayConnect(fromHere(folder), (line) => process.stdout.write(`${line}\n`))) ? 0 : 1
     })
 
@@ -344,6 +346,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     .description("pass values from the formats' reference implementations through Connect's registry converters")
     .action(async (folder: string, { verbose = false }: { verbose?: boolean }) => {
       const print = (line: string) => void process.stdout.write(`${line}\n`)
+      const { replayConverters } = await import('./converters/replay.ts')
       exitCode = (await replayConverters(fromHere(folder), { isVerbose: verbose, print })) ? 0 : 1
     })
 

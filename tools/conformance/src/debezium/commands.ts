@@ -1,16 +1,7 @@
-import { writeFileSync } from 'node:fs'
-import { basename } from 'node:path'
-import { debeziumPluginPath, kafkaConnect, ToolError } from '@ottla/rig'
 import type { Command } from 'commander'
-import { readLines } from '../connect/recording.ts'
-import type { ReplayedDatabase } from './database.ts'
-import { mariadb, mysql } from './mysql.ts'
-import { runTakeover } from './mysql-takeover.ts'
-import { type Scenario, withRecords } from './records.ts'
-import { DATABASES, replayDebezium } from './replay.ts'
-import { runScenarios, type WorkerChoice } from './run-scenarios.ts'
+import type { RecordFlags, ReplayFlags } from './actions.ts'
 
-const print = (line: string) => void process.stdout.write(`${line}\n`)
+const load = () => import('./actions.ts')
 
 /** Adds the commands for Debezium's recordings. `fromHere` resolves a path argument against the user's directory. */
 export function addDebeziumCommands(program: Command, fromHere: (path: string) => string): void {
@@ -18,82 +9,21 @@ export function addDebeziumCommands(program: Command, fromHere: (path: string) =
     .command('debezium')
     .argument('<folder>', 'a folder with recorded scenarios, such as postgres.jsonl')
     .option('--only <scenarios>', 'only scenarios whose name contains one of these comma-separated strings')
-    .option('--database <name>', `only the scenarios of ${DATABASES.map(({ name }) => name).join(', ')} or mongodb`)
+    .option('--database <name>', 'only the scenarios of one database, such as postgres or mongodb')
     .description("compare the CDC connectors with Debezium's recorded records; needs the database servers")
-    .action((folder: string, options: ReplayFlags) => replay(fromHere(folder), options))
+    .action(async (folder: string, options: ReplayFlags) => (await load()).replay(fromHere(folder), options))
   program
     .command('debezium-record')
     .argument('<file>', "scenarios to run; the file's name starts with the database's, and its records are replaced")
     .option('--debezium <version>', 'the release of Debezium', '2.7.4.Final')
     .option('--kafka <version>', 'the release of Kafka Connect', '3.9.1')
     .description('record what Debezium writes for each scenario; needs Java and Maven')
-    .action((file: string, options: RecordFlags) => record(fromHere(file), options))
+    .action(async (file: string, options: RecordFlags) => (await load()).record(fromHere(file), options))
   program
     .command('debezium-takeover')
     .argument('<database>', 'mysql or mariadb')
     .option('--debezium <version>', 'the release of Debezium', '2.7.4.Final')
     .option('--kafka <version>', 'the release of Kafka Connect', '3.9.1')
     .description('move a running connector from Debezium to Ottla and back; needs Java and Maven')
-    .action(takeOver)
-}
-
-interface ReplayFlags {
-  readonly only?: string
-  readonly database?: string
-}
-
-async function replay(folder: string, { only, database }: ReplayFlags): Promise<void> {
-  const total = { equal: 0, different: 0 }
-  for (const [name, result] of await replayDebezium(folder, { only, database })) {
-    const { equalCount, differences, notes } = result
-    print(`${name}: ${equalCount} records agree, ${differences.length} differences`)
-    for (const line of [...notes, ...differences.slice(0, only === undefined ? 1 : undefined)]) print(`  ${line}`)
-    total.equal += equalCount
-    total.different += differences.length
-  }
-  print(`${total.equal} records agree, ${total.different} differences`)
-  if (total.equal === 0 || total.different > 0) throw new ToolError("the records differ from Debezium's")
-}
-
-interface RecordFlags {
-  readonly debezium: string
-  readonly kafka: string
-}
-
-async function record(file: string, flags: RecordFlags): Promise<void> {
-  const database = DATABASES.find(({ name }) => basename(file).startsWith(name))
-  if (database === undefined) throw new ToolError(`the name of ${file} does not start with the name of a database`)
-  const scenarios = readLines<Scenario>(file).map((scenario) => withRecords(scenario, []))
-  const outcomes = await runScenarios(database, scenarios, await debeziumWorker(database, flags))
-  for (const { scenario, records, failure } of outcomes)
-    print(`${scenario.name}: ${failure ?? `${records.length} records`}`)
-  writeFileSync(
-    file,
-    outcomes.map(({ scenario, records }) => `${JSON.stringify(withRecords(scenario, records))}\n`).join(''),
-  )
-}
-
-async function debeziumWorker(database: ReplayedDatabase, { debezium, kafka }: RecordFlags): Promise<WorkerChoice> {
-  return {
-    program: await kafkaConnect(kafka, [
-      '-Xmx1G',
-      '-Duser.timezone=UTC',
-      '-Dfile.encoding=UTF-8',
-      '-XX:TieredStopAtLevel=1',
-    ]),
-    settings: { 'plugin.path': await debeziumPluginPath(database.debeziumConnector, debezium) },
-  }
-}
-
-async function takeOver(name: string, flags: RecordFlags): Promise<void> {
-  const database = [mysql, mariadb].find((one) => one.name === name)
-  if (database === undefined) throw new ToolError(`the database is ${name}, but it has to be mysql or mariadb`)
-  const steps = await runTakeover(database, await debeziumWorker(database, flags))
-  for (const { worker, offset, missing, duplicates, wrong } of steps) {
-    print(
-      `${worker}, from ${JSON.stringify(offset ?? null)}: ${missing} missing, ${duplicates} repeated, ${wrong} wrong`,
-    )
-  }
-  const { missing, duplicates, wrong } = steps[1]!
-  if (missing + duplicates + wrong > 0) throw new ToolError('Ottla did not continue exactly where Debezium stopped')
+    .action(async (name: string, options: RecordFlags) => (await load()).takeOver(name, options))
 }
