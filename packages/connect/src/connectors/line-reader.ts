@@ -20,6 +20,8 @@ const UTF16_MARKS = ['fffe', 'feff']
  * exist yet.
  */
 export class LineReader {
+  /** Whether the last read found neither more bytes nor a file at the path. */
+  isMissing = false
   /** The file's path, or undefined for standard input. */
   readonly #path: string | undefined
   readonly #logger: Logger
@@ -41,11 +43,6 @@ export class LineReader {
     this.#path = path
     this.#position = position
     this.#logger = logger
-  }
-
-  /** Whether the last read found no file. */
-  get isMissing(): boolean {
-    return this.#path !== undefined && this.#handle === undefined
   }
 
   async read(countMax: number): Promise<Line[]> {
@@ -75,11 +72,14 @@ export class LineReader {
       this.#warnOnce('the file does not exist; waiting for it')
       return undefined
     })
+    this.isMissing = this.#handle === undefined
     if (this.#handle === undefined) return null
     const { size, ino } = await this.#handle.stat()
     const leftBytes = size - this.#position
     if (leftBytes < 0) this.#warnOnce('the file is shorter than the stored offset; reset the offsets to read it again')
-    if (!this.#isRotated && (leftBytes < 0 || (leftBytes === 0 && (await isReplaced(path, ino))))) {
+    const inodeAtPath = leftBytes === 0 ? await findInode(path) : ino
+    this.isMissing = inodeAtPath === undefined
+    if (!this.#isRotated && (leftBytes < 0 || (!this.isMissing && inodeAtPath !== ino))) {
       this.#isRotated = true
       this.#reportGap?.(`${path} was truncated or replaced, so its new lines are skipped`, `${ino} ${this.#position}`)
     }
@@ -123,11 +123,11 @@ export class LineReader {
   }
 }
 
-async function isReplaced(path: string, inode: number): Promise<boolean> {
+async function findInode(path: string): Promise<number | undefined> {
   try {
-    return (await stat(path)).ino !== inode
+    return (await stat(path)).ino
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return false
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined
     throw error
   }
 }
