@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs'
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs'
+import { open as openFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { sourceContext } from '@ottla/connect'
 import { NodeDisk } from '@ottla/platform/node'
@@ -34,22 +35,32 @@ it('creates the directory of a history file', async () => {
   expect(await readAll(store)).toEqual(['{}'])
 })
 
-it('continues after an append that was cut short at any byte', async () => {
+it('leaves nothing of an append that has failed halfway', async () => {
   const path = join(temporaryDirectory(onTestFinished), 'history.dat')
-  const [first, second, third] = ['{"ddl":"é"}', '{"ddl":"ü"}', '{"ddl":"ß"}']
-  const bytes = Buffer.from(`${first}\n${second}\n`)
-  for (let size = 0; size <= bytes.length; size += 1) {
-    writeFileSync(path, bytes.subarray(0, size))
-    const whole = [first, second].filter((record) => bytes.subarray(0, size).includes(record))
-    const store = open(path)
-    expect(await readAll(store)).toEqual(whole)
-    await store.append([third])
-    expect(await readAll(store)).toEqual([...whole, third])
-  }
+  const store = open(path)
+  await store.append(['{"ddl":"é"}'])
+  await using handle = await openFile(path)
+  const spy = vi.spyOn(Object.getPrototypeOf(handle), 'appendFile').mockImplementationOnce(async () => {
+    appendFileSync(path, '{"dd')
+    throw new Error('no space left on device')
+  })
+  onTestFinished(() => spy.mockRestore())
+  await expect(store.append(['{"ddl":"ü"}'])).rejects.toThrow('no space')
+  await store.append(['{"ddl":"ß"}'])
+  expect(await readAll(store)).toEqual(['{"ddl":"é"}', '{"ddl":"ß"}'])
 })
 
-it('leaves a last line alone that does not start like a record', async () => {
-  const path = join(temporaryDirectory(onTestFinished), 'notes.txt')
-  writeFileSync(path, 'not a history')
-  expect(await readAll(open(path))).toEqual(['not a history'])
+it('appends after a last record without a line ending', async () => {
+  const path = join(temporaryDirectory(onTestFinished), 'history.dat')
+  writeFileSync(path, '{"ddl":"é"}')
+  const store = open(path)
+  await store.append(['{"ddl":"ß"}'])
+  expect(await readAll(store)).toEqual(['{"ddl":"é"}', '{"ddl":"ß"}'])
+})
+
+it('keeps an incomplete last line, which an offset may be past, and says what to do', async () => {
+  const path = join(temporaryDirectory(onTestFinished), 'history.dat')
+  writeFileSync(path, '{}\n{"dd')
+  await expect(readAll(open(path))).rejects.toThrow(/ends in the middle of a record.*power loss.*copy/)
+  expect(readFileSync(path, 'utf8')).toBe('{}\n{"dd')
 })
