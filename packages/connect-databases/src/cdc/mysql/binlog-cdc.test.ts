@@ -108,6 +108,7 @@ describe.for([
   let database = ''
   let testCount = 0
   const storedOffsets: PlaceOffset['offset'][] = []
+  const gaps: unknown[] = []
   const sql = (text: string) => session.sql(text)
   const write = (name: string, text: string) => {
     writeFileSync(join(folder, name), text, { mode: 0o644 })
@@ -165,7 +166,15 @@ describe.for([
     }
     const storeOffset = async (place: PlaceOffset) => void storedOffsets.push(place.offset)
     tasks.push(
-      await plugin.startTask(properties, sourceContext({ properties, storeOffset, offsetOf: async () => offset })),
+      await plugin.startTask(
+        properties,
+        sourceContext({
+          properties,
+          storeOffset,
+          reportGap: (gap) => void gaps.push(gap),
+          offsetOf: async () => offset,
+        }),
+      ),
     )
     return tasks.at(-1)!
   }
@@ -554,6 +563,8 @@ describe.for([
     'ALTER TABLE pairs MODIFY a int AFTER b',
     'ALTER TABLE pairs MODIFY a int unsigned',
     'ALTER TABLE pairs RENAME COLUMN a TO b, RENAME COLUMN b TO a',
+    `ALTER TABLE pairs ADD COLUMN ${isMariadb ? 'IF NOT EXISTS' : ''} c int`,
+    'DROP TABLE pairs',
     'DROP TABLE pairs; CREATE TABLE pairs (id int PRIMARY KEY, b int, a int)',
     'CREATE TABLE new (id int PRIMARY KEY, b int, a int); RENAME TABLE pairs TO old, new TO pairs',
   ])('rejects a recovery whose definitions would misread the rows before: %s', async (statements) => {
@@ -562,11 +573,31 @@ describe.for([
     rmSync(join(folder, database))
     await sql(`INSERT INTO pairs VALUES (1, -10, 20); DELETE FROM pairs; FLUSH BINARY LOGS; ${statements}`)
     const recovery = { 'snapshot.mode': 'recovery' }
-    await expect(start(recovery, offset)).rejects.toThrow(
-      `definition of ${database}.pairs has changed since the offset`,
-    )
+    await expect(start(recovery, offset)).rejects.toThrow(`definition of ${database}.pairs has changed since`)
     await expect(start({}, offset)).rejects.toThrow('has no schema history')
-    await expect(start({ ...recovery, 'inconsistent.schema.handling.mode': 'warn' }, offset)).resolves.toBeDefined()
+    gaps.length = 0
+    await start({ ...recovery, 'inconsistent.schema.handling.mode': 'warn' }, offset)
+    expect(gaps).toContainEqual(
+      expect.objectContaining({ code: 'CONNECTOR_POSSIBLE_GAP', subject: `${database}.pairs` }),
+    )
+  })
+
+  test("rejects a recovery if a new table has its database's former character set", async () => {
+    await sql('ALTER DATABASE CHARACTER SET latin1')
+    const offset = await snapshot()
+    rmSync(join(folder, database))
+    await sql('CREATE TABLE u (name varchar(9) PRIMARY KEY); ALTER DATABASE CHARACTER SET utf8mb4')
+    await expect(start({ 'snapshot.mode': 'recovery' }, offset)).rejects.toThrow(`definition of ${database}.u`)
+  })
+
+  test('leaves a changed table that is not captured out of a recovered history', async () => {
+    await sql('CREATE TABLE pairs (id int PRIMARY KEY, a int, b int)')
+    const offset = await snapshot()
+    rmSync(join(folder, database))
+    await sql('ALTER TABLE pairs RENAME COLUMN a TO b, RENAME COLUMN b TO a; INSERT INTO t (id) VALUES (2)')
+    const [last] = await take(await start({ 'snapshot.mode': 'recovery', 'table.exclude.list': '.*pairs' }, offset), 1)
+    await sql('INSERT INTO pairs (id, a, b) VALUES (1, 10, 20)')
+    await expect(take(await start({}, last!.sourceOffset), 1)).rejects.toThrow('the history does not have the table')
   })
 
   test('recovers if the binlog has nothing new, or only DDL that changes no stored columns', async () => {
@@ -578,8 +609,8 @@ describe.for([
     await sql('SET sql_log_bin = 0; CREATE TABLE other (a int); SET sql_log_bin = 1')
     await recover()
     await stopAll()
-    await sql(`INSERT INTO t VALUES (2, 'b'); ALTER TABLE t ADD INDEX (id); ALTER TABLE other ADD b int;
-      CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (3); ALTER TABLE u ADD a int; INSERT INTO u VALUES (4, 5)`)
+    await sql(`INSERT INTO t VALUES (2, 'b'); ALTER TABLE t ADD INDEX \`change\` (id); ALTER TABLE other ADD b int;
+      DROP TABLE IF EXISTS u; CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (3); ALTER TABLE u ADD a int; INSERT INTO u VALUES (4, 5)`)
     const rows = (await take(await recover(), 3)).map((record) => eventOf(record).after)
     expect(rows).toEqual([{ id: 2, name: 'b' }, { id: 3 }, { id: 4, a: 5 }])
   })

@@ -196,7 +196,9 @@ export class BinlogTask implements SourceTask {
     const position = stored && { ...stored, gtids: session.tracksGtids ? stored.gtids : undefined }
     const isRecovery = this.#mode.endsWith('recovery')
     if (isRecovery && position === undefined)
-      throw new ConnectError(`snapshot.mode=${this.#mode} needs a stored offset`)
+      throw new ConnectError(
+        `snapshot.mode=${this.#mode} needs a stored offset. For a new connector, set snapshot.mode=initial`,
+      )
     const hasHistory = await this.#history.recover(session.catalog, position)
     if (hasHistory || position === undefined || this.#mode === 'never') return
     if (!isRecovery) {

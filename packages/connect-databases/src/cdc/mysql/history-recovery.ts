@@ -3,7 +3,7 @@
 import { ConnectError } from '@ottla/connect'
 import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
-import { type BinlogEvent, EventType } from './binlog/binlog-events.ts'
+import { type BinlogEvent, EventType, parseTableMap } from './binlog/binlog-events.ts'
 import { BinlogStream } from './binlog/binlog-stream.ts'
 import type { BinlogOffset } from './binlog-offset.ts'
 import type { BinlogSession } from './binlog-session.ts'
@@ -17,51 +17,85 @@ import { readSchemas } from './snapshot-schemas.ts'
 import { checkOffset } from './start-position.ts'
 
 const WAIT_MS = 1_000
-/** Applied to its own result, such a clause seems to change nothing. */
-const REDEFINES_COLUMN = /\b(CHANGE|MODIFY)\b/i
+const RELEVANT_EVENTS: readonly number[] = [EventType.query, EventType.compressedQuery, EventType.tableMap]
+
+/** A table whose current definition cannot stand for that at the offset. */
+interface Change {
+  readonly id: TableId
+  readonly place: string
+}
 
 /** Stores the current definitions as those at `position`, unless the binlog shows that they were others there. */
 export async function recoverHistory(session: BinlogSession, position: BinlogOffset): Promise<void> {
-  const { settings, context } = session.capture
+  const { hasTable } = session.capture
   const schemas = await readSchemas(session, false)
   const catalog = session.createCatalog()
-  for (const [database, sql] of schemas.statements) applyStatement(catalog, sql, database)
-  const change = await findChange(session, catalog, position)
-  if (change !== undefined) {
-    const problem = `the definition of ${change.table} has changed since the offset, at ${change.place}, so a recovery could misread its rows`
-    const mode = settings['inconsistent.schema.handling.mode']
-    if (mode === 'fail') {
-      throw new ConnectError(
-        `${problem}. Exclude the table, or reset the connector's offsets and set snapshot.mode=initial. ${LOST_DELETES_REMEDY}`,
-      )
+  const tables = schemas.statements.map(([database, sql]) => applyStatement(catalog, sql, database).changes[0]?.id)
+  const changes = await findChanges(session, catalog, position)
+  for (const change of changes.values()) if (hasTable(change.id)) reportChange(session, change)
+  // A table that is not captured may be captured later. A missing definition is an error then, but a wrong one is not.
+  const isWrong = (id: TableId | undefined) => id !== undefined && !hasTable(id) && changes.has(nameOfTable(id))
+  const statements = schemas.statements.filter((_, index) => !isWrong(tables[index]))
+  await recordSchemas(session, { ...schemas, statements, position })
+}
+
+function reportChange({ capture: { settings, context } }: BinlogSession, { id, place }: Change): void {
+  const subject = nameOfTable(id)
+  const detail = `the definition of ${subject} has changed since the offset, at ${place}, so a recovery can misread its rows`
+  const reset = `reset the connector's offsets and set snapshot.mode=initial. ${LOST_DELETES_REMEDY}`
+  if (settings['inconsistent.schema.handling.mode'] === 'fail')
+    throw new ConnectError(`${detail}. Exclude the table, or ${reset}`)
+  context.reportGap?.({
+    code: 'CONNECTOR_POSSIBLE_GAP',
+    subject,
+    at: place,
+    detail,
+    remedy: `To read it again, ${reset}`,
+  })
+}
+
+/** Finds the changed tables by their names. `catalog` has the current definitions. */
+async function findChanges(session: BinlogSession, catalog: Catalog, position: BinlogOffset) {
+  const changes = new Map<string, Change>()
+  // The task will read the statements that create these, so it learns their definitions.
+  const created = new Map<string, TableId>()
+  const written = new Set<string>()
+  for await (const { event, file } of readEvents(session, position)) {
+    if (event.type === EventType.tableMap) {
+      const { database, table } = parseTableMap(event.body)
+      written.add(nameOfTable({ schema: database, name: table }))
+      continue
     }
-    context.logger.warn({ problem, mode }, 'recovering the schema history although a table has changed')
-  }
-  await recordSchemas(session, { ...schemas, position })
-}
-
-/** Finds the first change of a captured table that existed at `position`. `catalog` has the current definitions. */
-async function findChange(session: BinlogSession, catalog: Catalog, position: BinlogOffset) {
-  const created = new Set<string>()
-  const isOld = (id: TableId) => session.capture.hasTable(id) && !created.has(nameOfTable(id))
-  for await (const { event, file } of readQueries(session, position)) {
     const { sql, database, sqlMode } = readStatement(event, session.server)
-    const effect = applyStatement(catalog, sql, database, parseSqlMode(sqlMode, session.server.isMariadb))
-    const changed = listChanged(effect, sql).find(isOld)
-    if (changed !== undefined) return { table: nameOfTable(changed), place: `${file}:${event.start}` }
-    for (const { type, id } of effect.changes) if (type === 'CREATE') created.add(nameOfTable(id!))
+    const mode = parseSqlMode(sqlMode, session.server.isMariadb)
+    const effect = applyStatement(catalog, sql, database, mode)
+    // Without earlier rows, the definition of a dropped table does not matter.
+    const dropped = listDropped(effect).filter((id) => written.has(nameOfTable(id)))
+    const changed = [...listAltered(effect), ...dropped].filter((id) => !created.has(nameOfTable(id)))
+    // A new table took its character set from the database as it was then.
+    const inheriting = [...(effect.alteredDatabase === undefined ? [] : created.values())].filter(
+      ({ schema }) => schema === effect.alteredDatabase,
+    )
+    for (const id of [...changed, ...inheriting])
+      if (!changes.has(nameOfTable(id))) changes.set(nameOfTable(id), { id, place: `${file}:${event.start}` })
+    for (const { type, id } of effect.changes) if (type === 'CREATE') created.set(nameOfTable(id!), id!)
   }
-  return undefined
+  return changes
 }
 
-function listChanged({ changes, dropped = [], failure, rows }: StatementEffect, sql: string): TableId[] {
-  if (rows === 'kept' && !REDEFINES_COLUMN.test(sql)) return []
+/** Each statement is applied to its own result, where a conditional clause is skipped and most others fail. */
+function listAltered({ changes, failure, rows, hasSkippedColumn }: StatementEffect): TableId[] {
+  if (rows === 'kept' && !hasSkippedColumn) return []
   const altered = changes.flatMap(({ type, id, previousId }) => (type === 'ALTER' ? [previousId, id] : []))
-  return [...altered, ...dropped, failure?.id].filter((id) => id !== undefined)
+  return [...altered, failure?.id].filter((id) => id !== undefined)
 }
 
-/** Yields the query events from `position` to the current end of the binlog. */
-async function* readQueries(
+function listDropped({ changes, dropped = [] }: StatementEffect): TableId[] {
+  return [...dropped, ...changes.flatMap(({ type, id }) => (type === 'DROP' ? id! : []))]
+}
+
+/** Yields the statements and table maps from `position` to the current end of the binlog. */
+async function* readEvents(
   session: BinlogSession,
   position: BinlogOffset,
 ): AsyncIterable<{ event: BinlogEvent; file: string }> {
@@ -76,8 +110,7 @@ async function* readQueries(
       const event = stream.next()
       if (event === undefined) await stream.wait(WAIT_MS)
       else if (stream.file === end.file && event.start >= end.position) return
-      else if (event.type === EventType.query || event.type === EventType.compressedQuery)
-        yield { event, file: stream.file }
+      else if (RELEVANT_EVENTS.includes(event.type)) yield { event, file: stream.file }
     }
   } catch (error) {
     if (!stream.hasEnded) throw error

@@ -35,6 +35,10 @@ export interface StatementEffect {
   /** Set for an ALTER TABLE that keeps the table's name, its key, and all values of its rows. */
   readonly rows?: NonNullable<TableEditor['rows']>
   readonly columns?: ColumnChanges
+  /** Set if IF EXISTS or IF NOT EXISTS has skipped a clause for a column. */
+  readonly hasSkippedColumn?: true
+  /** The database of an ALTER DATABASE. */
+  readonly alteredDatabase?: string
   /** The definition that an ALTER TABLE has replaced. */
   readonly previous?: Table
   /** Set if the statement cannot be applied. The table's definition is then unknown. */
@@ -93,6 +97,8 @@ class Statement {
   #rows: TableEditor['rows']
   #columns: ColumnChanges | undefined
   #previous: Table | undefined
+  #hasSkippedColumn = false
+  #alteredDatabase: string | undefined
 
   constructor(catalog: Catalog, tokens: Tokens, database: string, place: string | undefined) {
     this.#place = place
@@ -111,6 +117,8 @@ class Statement {
           ...(this.#repartitioned && { repartitioned: this.#repartitioned }),
           ...(this.#columns && { columns: this.#columns }),
           ...(this.#previous && { previous: this.#previous }),
+          ...(this.#hasSkippedColumn && { hasSkippedColumn: true }),
+          ...(this.#alteredDatabase && { alteredDatabase: this.#alteredDatabase }),
           ...(this.#rows && { rows: this.#rows }),
           ...(this.#dropped.length > 0 && { dropped: this.#dropped }),
         }
@@ -162,6 +170,7 @@ class Statement {
     tokens.accept('IF', 'EXISTS')
     const hasName = verb !== 'ALTER' || !tokens.isAt('DEFAULT', 'CHARACTER', 'CHARSET', 'COLLATE')
     const database = hasName ? catalog.storedName(tokens.name()) : this.#database
+    if (verb === 'ALTER') this.#alteredDatabase = database
     let charset: string | undefined
     while (!tokens.isAtEnd) {
       const isCharset = acceptCharset(tokens)
@@ -239,6 +248,7 @@ class Statement {
     this.#catalog.remove(previousId)
     this.#catalog.put(altered)
     this.#previous = table
+    this.#hasSkippedColumn = editor.hasSkippedColumn
     if (id === previousId && !mayDeleteRows) [this.#rows, this.#columns] = [editor.rows, editor.columnChanges]
     return [{ ddl, database: id.schema, id, type: 'ALTER', previousId }]
   }

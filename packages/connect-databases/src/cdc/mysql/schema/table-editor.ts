@@ -45,6 +45,8 @@ const INDEX_CHARACTERS_MAX = 768
  * the statement, so one statement can swap two names. AFTER and new keys use the names after the statement.
  */
 export class TableEditor {
+  /** Whether IF EXISTS or IF NOT EXISTS has skipped a clause for a column. */
+  hasSkippedColumn = false
   /**
    * What the clauses of ALTER TABLE do to existing rows: nothing, add columns that are null, change columns in a way that
    * `columnChanges` describes, or possibly more.
@@ -198,7 +200,10 @@ export class TableEditor {
     const after = this.#readPosition()
     const { name } = definition.column
     const exists = this.#table.columns.some((column) => isSameName(column.name, name)) || this.#findAdded(name)
-    if (isConditional && exists) return
+    if (isConditional && exists) {
+      this.hasSkippedColumn = true
+      return
+    }
     this.#noteEffect(isNull ? 'extended' : isPlain ? 'described' : 'unknown')
     this.#placements.push({ slot: { column: definition.column, oldName: undefined }, after })
     this.#addInlineKey(definition)
@@ -310,6 +315,7 @@ export class TableEditor {
   #require(name: string, isConditional: boolean): Slot | undefined {
     const slot = this.#find(name) ?? this.#findAdded(name)
     if (slot === undefined && !isConditional) throw new DdlError(`the table has no column ${name}`)
+    this.hasSkippedColumn ||= slot === undefined
     return slot
   }
 }
