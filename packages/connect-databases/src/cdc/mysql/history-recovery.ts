@@ -83,7 +83,10 @@ async function findChanges(session: BinlogSession, catalog: Catalog, position: B
   return changes
 }
 
-/** Each statement is applied to its own result, where a conditional clause is skipped and most others fail. */
+/**
+ * The catalog already has the effect of each statement, so a clause with IF EXISTS or IF NOT EXISTS is skipped, and most
+ * other clauses for columns fail.
+ */
 function listAltered({ changes, failure, rows, hasSkippedColumn }: StatementEffect): TableId[] {
   if (rows === 'kept' && !hasSkippedColumn) return []
   const altered = changes.flatMap(({ type, id, previousId }) => (type === 'ALTER' ? [previousId, id] : []))
