@@ -1,3 +1,4 @@
+import { overwriteContent } from '@ottla/platform'
 import { type SimulatedNode, World } from '@ottla/platform/simulated'
 import { expect, test } from 'vitest'
 import type { LogConfig } from '../config.ts'
@@ -54,4 +55,23 @@ test('starts at the first segment if both the epochs and the log start offset ar
     await node.platform.disk.remove(checkpoint)
     const log = await open(node, { logStartOffset: 'lost' })
     expect([log.logStartOffset, log.epochs]).toEqual([0, epochStarts])
+  }))
+
+test.each([5, 8, 21, 39, 40])('restores the epochs below %i if the log starts at 0 again', (start) =>
+  withLog(start, async (node) => {
+    const log = await open(node)
+    expect([log.logStartOffset, log.epochs]).toEqual([0, epochStarts])
+  }),
+)
+
+test('restores the epochs only from the log start offset, and keeps the checkpointed ones', () =>
+  withLog(0, async (node) => {
+    await overwriteContent(node.platform.disk, checkpoint, new TextEncoder().encode('0\n2\n3 27\n4 31\n'))
+    const log = await open(node, { logStartOffset: 13 })
+    expect(log.epochs.map(({ epoch, startOffset }) => `${epoch} ${startOffset}`)).toEqual([
+      '1 13',
+      '2 16',
+      '3 24',
+      '4 31',
+    ])
   }))

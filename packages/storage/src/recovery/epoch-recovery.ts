@@ -1,3 +1,4 @@
+import { noteSituation } from '@ottla/platform'
 import { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import type { Segment } from '../segment/segment.ts'
 
@@ -9,22 +10,49 @@ interface EpochPlace {
 
 /**
  * Rebuilds a log's leader epochs from its batches. Epochs only increase, so if a segment starts in the same epoch as
- * the next one, only its first batch is read.
+ * the next one, only its first batch is read. The batches from `endOffset` on are left out.
  */
-export async function epochsInBatches(segments: readonly Segment[]): Promise<LeaderEpochs> {
+export async function epochsInBatches(
+  segments: readonly Segment[],
+  endOffset = Number.POSITIVE_INFINITY,
+): Promise<LeaderEpochs> {
   const epochs = new LeaderEpochs()
-  const written = segments.filter(({ sizeBytes }) => sizeBytes > 0)
+  const written = segments.filter(({ baseOffset, sizeBytes }) => sizeBytes > 0 && baseOffset < endOffset)
   const firsts = await Promise.all(written.map((segment) => firstIn(segment)))
   for (const [index, segment] of written.entries()) {
     const first = firsts[index]
+    if (first !== undefined && first.offset >= endOffset) break
     if (first !== undefined) epochs.assign(first.epoch, first.offset)
     if (first !== undefined && first.epoch === firsts[index + 1]?.epoch) continue
     await segment.scan({ from: 0, to: segment.sizeBytes }, (batch) => {
+      if (batch.baseOffset >= endOffset) return 'stop'
       epochs.assign(batch.partitionLeaderEpoch, batch.baseOffset)
       return undefined
     })
   }
   return epochs
+}
+
+/**
+ * Restores the epochs of the records before the first checkpointed epoch. Advancing the log start offset drops them,
+ * but the records return at the next startup unless that offset was stored too, and the metadata log never stores it.
+ * Without their epochs, a log whose records are all in that range would appear to be behind every other log.
+ */
+export async function restoreEarlierEpochs(
+  epochs: LeaderEpochs,
+  segments: readonly Segment[],
+  { startOffset, endOffset }: { readonly startOffset: number; readonly endOffset: number },
+): Promise<void> {
+  const knownOffset = epochs.entries[0]?.startOffset ?? endOffset
+  if (knownOffset <= startOffset) return
+  const retained = segments.filter((_, index) => (segments[index + 1]?.baseOffset ?? endOffset) > startOffset)
+  const first = retained[0] && (await firstIn(retained[0]))
+  // Old message formats have no epochs, and every startup would scan them in vain.
+  if (first !== undefined && first.epoch < 0) return
+  const earlier = await epochsInBatches(retained, knownOffset)
+  earlier.truncateFromStart(startOffset)
+  noteSituation('checkpoint-lacks-all-epochs', knownOffset === endOffset && earlier.latestEpoch >= 0)
+  epochs.takeOver(new LeaderEpochs([...earlier.entries, ...epochs.entries]))
 }
 
 /**

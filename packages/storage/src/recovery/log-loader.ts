@@ -2,6 +2,7 @@ import { assert } from '@ottla/platform'
 import type { LogEnvironment } from '../environment.ts'
 import type { LeaderEpochs } from '../indexes/leader-epochs.ts'
 import type { Segment } from '../segment/segment.ts'
+import { restoreEarlierEpochs } from './epoch-recovery.ts'
 import { type FoundLog, findLog, type LoadOptions } from './found-log.ts'
 import {
   findCleanEnd,
@@ -95,6 +96,7 @@ async function load(log: FoundLog): Promise<LoadedLog> {
   if (remoteStartOffset !== undefined && options.config.tiering === undefined)
     logger.warn({ path, remoteStartOffset, logStartOffset }, 'records in remote storage are kept but not served')
   epochs.truncateFromStart(remoteStartOffset ?? logStartOffset)
+  await restoreEarlierEpochs(epochs, segments, { startOffset: logStartOffset, endOffset: logEndOffset })
   const snapshotOffset = await removeStraySnapshots(log, logEndOffset)
 
   // Sync the directory, because a killed process may have left unsynced directory entries. If a power loss removed the
