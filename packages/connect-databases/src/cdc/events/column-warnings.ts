@@ -2,6 +2,8 @@ import type { PipelineSettings, SettingWarning } from '@ottla/connect'
 
 /** Validation must respond soon, also if the database is unreachable. */
 export const CONNECT_TIMEOUT_SECONDS = 5
+/** Describing a table takes at least one query, so validation describes no more than these. */
+export const TABLES_MAX = 500
 const NAMED_MAX = 10
 /** The converters that write a field's default in place of null, unless their settings say otherwise. */
 const REPLACES_NULL = /(Json|JsonSchema|Avro|Protobuf)Converter$/

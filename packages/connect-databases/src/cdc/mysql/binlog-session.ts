@@ -8,6 +8,8 @@ import { loadCharacterSets } from './values/character-sets.ts'
 
 /** A batch ends after this many bytes from the server, so that large rows do not fill the memory. */
 export const BATCH_BYTES_MAX = 4 * 2 ** 20
+/** Some SQL modes make SHOW CREATE TABLE leave out the character set. */
+export const PLAIN_DEFINITIONS = "SET SESSION sql_mode = '', sql_quote_show_create = 1"
 /** The largest timeout that the server accepts: one year. */
 const FOREVER_SECONDS = 31_536_000
 
@@ -32,8 +34,7 @@ export class BinlogSession {
     await loadCharacterSets()
     const options = await readServerOptions(capture.settings, signal)
     const control = await connect(capture, options)
-    // Some SQL modes make SHOW CREATE TABLE leave out the character set.
-    await control.query("SET SESSION sql_mode = '', sql_quote_show_create = 1")
+    await control.query(PLAIN_DEFINITIONS)
     return new BinlogSession(capture, history, { options, control, server: await readServerState(control) })
   }
 

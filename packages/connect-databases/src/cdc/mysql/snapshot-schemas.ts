@@ -81,7 +81,7 @@ async function lock(session: BinlogSession): Promise<boolean> {
 }
 
 /** A table may be excluded because the user may not read it. */
-function queryIfAllowed(control: ServerConnection, sql: string) {
+export function queryIfAllowed(control: ServerConnection, sql: string) {
   return control.query(sql).catch((error: unknown) => {
     if (error instanceof SqlError && TABLE_DENIED.includes(error.code ?? '')) return undefined
     throw error

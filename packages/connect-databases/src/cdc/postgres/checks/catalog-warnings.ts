@@ -2,14 +2,16 @@
 import type { SettingWarning, ValidationContext } from '@ottla/connect'
 import { losesNull } from '../../events/captured-table.ts'
 import { ChangeEvents } from '../../events/change-events.ts'
-import { CONNECT_TIMEOUT_SECONDS, replacesNulls, warnOfReplacedNulls } from '../../events/column-warnings.ts'
+import {
+  CONNECT_TIMEOUT_SECONDS,
+  replacesNulls,
+  TABLES_MAX,
+  warnOfReplacedNulls,
+} from '../../events/column-warnings.ts'
 import { type CdcSettings, connectionOptions, snapshotPlanOf } from '../cdc-settings.ts'
 import { capturedTables } from '../publication.ts'
 import { openSession } from '../session.ts'
 import { findBlockedWrites } from './blocked-writes.ts'
-
-/** Describing a table takes several queries, and validation has to answer soon. */
-const TABLES_MAX = 500
 
 /** Describes the tables as a snapshot would, and returns the gaps that it would report as warnings. */
 export async function findCatalogWarnings(settings: CdcSettings, given: ValidationContext): Promise<SettingWarning[]> {
