@@ -559,11 +559,24 @@ describe.for([
       expect((await take(await start({ 'snapshot.mode': mode }, offset), 1)).map(summarize)).toEqual(['c 2'])
   })
 
+  const RECOVERY_WITH_GAPS = { 'snapshot.mode': 'recovery', 'inconsistent.schema.handling.mode': 'warn' }
+
+  test.for(['ADD c int', 'DROP b'])('rejects a recovery at once that could not get past %s', async (clause) => {
+    await sql('CREATE TABLE pairs (id int PRIMARY KEY, a int, b int)')
+    const offset = await snapshot()
+    rmSync(join(folder, database))
+    await sql(`ALTER TABLE pairs MODIFY a bigint; ALTER TABLE pairs ${clause}; INSERT INTO t (id) VALUES (2)`)
+    for (const settings of [{ 'snapshot.mode': 'recovery' }, RECOVERY_WITH_GAPS])
+      await expect(start(settings, offset)).rejects.toThrow(/pairs has changed.*set snapshot.mode=initial/)
+    const task = await start({ ...RECOVERY_WITH_GAPS, 'schema.history.internal.skip.unparseable.ddl': 'true' }, offset)
+    expect((await take(task, 1)).map(summarize)).toEqual(['c 2'])
+  })
+
   test.for([
     'ALTER TABLE pairs MODIFY a int AFTER b',
     'ALTER TABLE pairs MODIFY a int unsigned',
     'ALTER TABLE pairs RENAME COLUMN a TO b, RENAME COLUMN b TO a',
-    `ALTER TABLE pairs ADD COLUMN ${isMariadb ? 'IF NOT EXISTS' : ''} c int`,
+    ...(isMariadb ? ['ALTER TABLE pairs ADD COLUMN IF NOT EXISTS c int'] : []),
     'DROP TABLE pairs',
     'DROP TABLE pairs; CREATE TABLE pairs (id int PRIMARY KEY, b int, a int)',
     'CREATE TABLE new (id int PRIMARY KEY, b int, a int); RENAME TABLE pairs TO old, new TO pairs',
@@ -576,7 +589,7 @@ describe.for([
     await expect(start(recovery, offset)).rejects.toThrow(`definition of ${database}.pairs has changed since`)
     await expect(start({}, offset)).rejects.toThrow('has no schema history')
     gaps.length = 0
-    await start({ ...recovery, 'inconsistent.schema.handling.mode': 'warn' }, offset)
+    await start(RECOVERY_WITH_GAPS, offset)
     expect(gaps).toContainEqual(
       expect.objectContaining({ code: 'CONNECTOR_POSSIBLE_GAP', subject: `${database}.pairs` }),
     )

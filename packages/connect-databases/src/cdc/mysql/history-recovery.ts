@@ -23,6 +23,8 @@ const RELEVANT_EVENTS: readonly number[] = [EventType.query, EventType.compresse
 interface Change {
   readonly id: TableId
   readonly place: string
+  /** Set if a statement for the table cannot be applied to its current definition, as when it adds a column. */
+  hasFailure?: true
 }
 
 /** Stores the current definitions as those at `position`, unless the binlog shows that they were others there. */
@@ -39,11 +41,13 @@ export async function recoverHistory(session: BinlogSession, position: BinlogOff
   await recordSchemas(session, { ...schemas, statements, position })
 }
 
-function reportChange({ capture: { settings, context } }: BinlogSession, { id, place }: Change): void {
+function reportChange({ capture: { settings, context } }: BinlogSession, { id, place, hasFailure }: Change): void {
   const subject = nameOfTable(id)
   const detail = `the definition of ${subject} has changed since the offset, at ${place}, so a recovery can misread its rows`
   const reset = `reset the connector's offsets and set snapshot.mode=initial. ${LOST_DELETES_REMEDY}`
-  if (settings['inconsistent.schema.handling.mode'] === 'fail')
+  // The task would fail at that statement, after it had skipped the rows before it.
+  const wouldFail = hasFailure && !settings['copy.exact'] && !settings['schema.history.internal.skip.unparseable.ddl']
+  if (wouldFail || settings['inconsistent.schema.handling.mode'] === 'fail')
     throw new ConnectError(`${detail}. Exclude the table, or ${reset}`)
   context.reportGap?.({
     code: 'CONNECTOR_POSSIBLE_GAP',
@@ -78,6 +82,8 @@ async function findChanges(session: BinlogSession, catalog: Catalog, position: B
     )
     for (const id of [...changed, ...inheriting])
       if (!changes.has(nameOfTable(id))) changes.set(nameOfTable(id), { id, place: `${file}:${event.start}` })
+    const failed = effect.failure?.id && changes.get(nameOfTable(effect.failure.id))
+    if (failed) failed.hasFailure = true
     for (const { type, id } of effect.changes) if (type === 'CREATE') created.set(nameOfTable(id!), id!)
   }
   return changes
