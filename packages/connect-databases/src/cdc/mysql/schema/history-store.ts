@@ -1,4 +1,4 @@
-import { Client, type ClientOptions, type Producer, settingsByOwner } from '@ottla/client'
+import { Client, type ClientOptions, type Producer, settingsByOwner, succeeded } from '@ottla/client'
 import { ConnectError, type ConnectorContext } from '@ottla/connect'
 import { definedEntries, ensureTopic, withPrefix } from '@ottla/connect/parts'
 import { messageOf } from '../../../sql/sql-error.ts'
@@ -29,22 +29,27 @@ export function openHistoryStore(settings: BinlogSettings, context: ConnectorCon
 
 /** The history is only valid as a whole, so its topic never deletes a record. */
 const TOPIC_CONFIGS = { 'cleanup.policy': 'delete', 'retention.ms': '9223372036854775807', 'retention.bytes': '-1' }
+/** Debezium accepts a retention of five years too. */
+const RETENTION_MS_MIN = 5 * 365 * 24 * 3_600_000
 const CLOSE_MS = 2_000
 
 class TopicStore implements HistoryStore {
   readonly description: string
   readonly #topic: string
   readonly #servers: string
-  readonly #signal: AbortSignal
+  readonly #context: ConnectorContext
   readonly #reader: Client
   readonly #writer: Client
   readonly #producer: Producer
+  /** The offset after the last record that was read or appended. */
+  #endOffset = 0
 
-  constructor(settings: BinlogSettings, { properties, platform, signal }: ConnectorContext) {
+  constructor(settings: BinlogSettings, context: ConnectorContext) {
+    const { properties, platform } = context
     this.#topic = settings['schema.history.internal.kafka.topic']
     this.description = `the topic ${this.#topic}`
     this.#servers = settings['schema.history.internal.kafka.bootstrap.servers']
-    this.#signal = signal
+    this.#context = context
     const settingsOf = (role: string) =>
       settingsByOwner(
         definedEntries({
@@ -68,19 +73,60 @@ class TopicStore implements HistoryStore {
         throw new ConnectError(`${message}. Check the schema.history.internal settings`, { cause })
       },
     )
+    this.#endOffset = 0
     if (isNew) return
-    const range = { topic, partition: 0, from: 'earliest', until: 'end', signal: this.#signal } as const
-    for await (const { value } of this.#reader.read(range)) if (value?.length) yield Buffer.from(value).toString()
-    this.#signal.throwIfAborted()
+    await this.#checkRetention()
+    const { signal } = this.#context
+    const range = { topic, partition: 0, from: 'earliest', until: 'end', signal } as const
+    for await (const { value, offset } of this.#reader.read(range)) {
+      this.#endOffset = offset + 1
+      if (value?.length) yield Buffer.from(value).toString()
+    }
+    signal.throwIfAborted()
   }
 
   async append(records: readonly string[]): Promise<void> {
     const batch = records.map((value) => ({ partition: 0, value }))
-    await this.#producer.send(this.#topic, batch, { signal: this.#signal })
+    const [first] = await this.#producer.send(this.#topic, batch, { signal: this.#context.signal })
+    // The offset is unknown with acks=0.
+    if (first === undefined || first.offset < 0) return
+    // The task has the definitions in memory, so it can go on until it restarts.
+    if (first.offset < this.#endOffset)
+      this.#context.reportGap?.({
+        code: 'CONNECTOR_POSSIBLE_GAP',
+        subject: this.#topic,
+        at: this.#endOffset,
+        detail: `the schema history topic ${this.#topic} has lost records that a restart needs`,
+        remedy: 'Stop the connector, delete the topic, set snapshot.mode=recovery, and resume the connector',
+      })
+    this.#endOffset = first.offset + records.length
   }
 
   async close(): Promise<void> {
     await this.#producer.close({ timeoutMs: CLOSE_MS })
     await Promise.all([this.#reader.close(), this.#writer.close()])
+  }
+
+  /** An operator or the brokers' automatic creation may have made the topic with the usual retention. */
+  async #checkRetention(): Promise<void> {
+    const [topic, names] = [this.#topic, ['retention.ms', 'retention.bytes']]
+    const settings = await this.#writer.admin.configs
+      .describe([{ type: 'topic', name: topic }], { names })
+      .then((described) => succeeded(described)[0]!.settings)
+      .catch((error: unknown) => {
+        this.#context.logger.info({ topic, error }, 'could not check the retention of the schema history topic')
+        return []
+      })
+    const limits = settings.filter(
+      ({ name, value }) => Number(value ?? -1) >= 0 && (name === 'retention.bytes' || Number(value) < RETENTION_MS_MIN),
+    )
+    for (const { name, value } of limits)
+      this.#context.reportGap?.({
+        code: 'CONNECTOR_POSSIBLE_GAP',
+        subject: `${name} of ${topic}`,
+        at: value!,
+        detail: `the schema history topic ${topic} has ${name}=${value}, so the brokers can delete records that a restart needs`,
+        remedy: `Set the topic's ${name} to -1`,
+      })
   }
 }
