@@ -218,11 +218,11 @@ describe.for([
       ...sourceContext({ properties: settings() }),
       pipeline: { key: step, value: step, transforms: [] },
     }
-    // The schemas of these columns have no defaults, and a view is not captured.
+    // Of these defaults, only the last is in its field's schema, and a view is not captured.
     await sql(`SET sql_mode = ''; CREATE VIEW v AS SELECT * FROM t; CREATE TABLE s (id int PRIMARY KEY,
-      at timestamp NULL DEFAULT CURRENT_TIMESTAMP, sum int DEFAULT (id + 1), day date DEFAULT '0000-00-00')`)
+      at timestamp NULL DEFAULT CURRENT_TIMESTAMP, sum int DEFAULT (id + 1), day date DEFAULT '0000-00-00', word char(4) DEFAULT 'NULL')`)
     expect(await plugin.warnings!(settings(), context)).toMatchObject([
-      { gap: { detail: expect.stringContaining(`a null in shop${count}.t.a becomes`) } },
+      { gap: { detail: expect.stringContaining(`a null in shop${count}.s.word, shop${count}.t.a becomes`) } },
     ])
     await sql('DROP VIEW v; DROP TABLE s')
     await start({}, BASIC)

@@ -15,9 +15,9 @@ import { readServerOptions } from './server/server-options.ts'
 import { queryIfAllowed } from './snapshot-schemas.ts'
 import { captureColumn } from './values/column-types.ts'
 
-/** MariaDB shows the default NULL as a string. */
+/** MariaDB shows the default NULL as a string, and quotes a default that is a string. MySQL does neither. */
 const NULLABLE_WITH_DEFAULT = `SELECT table_schema, table_name, column_name FROM information_schema.columns
-  WHERE is_nullable = 'YES' AND column_default IS NOT NULL AND column_default <> 'NULL'
+  WHERE is_nullable = 'YES' AND column_default IS NOT NULL AND (column_default <> 'NULL' OR version() NOT LIKE '%MariaDB%')
   AND (table_schema, table_name) NOT IN (SELECT table_schema, table_name FROM information_schema.views)
   ORDER BY 1, 2, ordinal_position`
 
