@@ -3,7 +3,7 @@ import { SimulatedBroker } from '@ottla/broker/testing'
 import { defineSource, type SourceRecord, schemas, sourceRecord } from '@ottla/connect'
 import { startWorker } from '@ottla/connect/worker'
 import { World } from '@ottla/platform/simulated'
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { parseRowChange, testCapture } from '../../testing/captured-table.ts'
 import { expectOutcome, hex } from '../../testing/fixtures.ts'
 import { DeferredKeys } from '../postgres/deferred-keys.ts'
@@ -46,6 +46,13 @@ it.each<[string, object, string | RegExp, number?]>([
       expected,
     )
   expect(context.warnings).toHaveLength(warningCount)
+})
+
+it.for(['warn', 'skip'])('reports a change that the mode %s skips, and goes on whatever task.on.gap says', (mode) => {
+  const { events, table, context } = testCapture({ [PROCESSING]: mode })
+  const { reportGap } = Object.assign(context, { reportGap: vi.fn() })
+  expect(events.ofChange(table, parseRowChange('x,a,5>'), origin)).toEqual([])
+  expect(reportGap.mock.calls).toMatchObject([[{ code: 'CONNECTOR_GAP', subject: 's.t' }, { onGap: 'continue' }]])
 })
 
 it('keeps one schema until a required field holds null, and stamps each event with the time', () => {

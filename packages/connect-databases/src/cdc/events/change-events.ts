@@ -14,6 +14,7 @@ import type { CapturedTable } from './captured-table.ts'
 import { heartbeatKeySchema, heartbeatSchema, transactionKeySchema, transactionSchema } from './envelope.ts'
 import { inHashMapOrder } from './hash-map-order.ts'
 import { Notifications } from './notifications.ts'
+import { reportSkipped } from './skipped-changes.ts'
 import type { Row } from './struct-reader.ts'
 import { TableTopics } from './table-topics.ts'
 
@@ -218,14 +219,15 @@ export class ChangeEvents {
 
   #failed<Cell>(table: CapturedTable<Cell>, row: Row<Cell>, cause: unknown): ChangeEvent[] {
     if (!(cause instanceof DataError)) throw cause
-    return this.skipOrFail(new DataError(`${table.describe(row)} cannot be read: ${cause.message}`))
+    return this.skipOrFail(new DataError(`${table.describe(row)} cannot be read: ${cause.message}`), table.name)
   }
 
-  /** Applies `event.processing.failure.handling.mode` to a change that cannot be converted. */
-  skipOrFail(error: DataError): ChangeEvent[] {
+  /** Applies `event.processing.failure.handling.mode` to a change that cannot be converted. With `table`, a skip is a gap. */
+  skipOrFail(error: DataError, table?: string): ChangeEvent[] {
     const mode = this.#settings['event.processing.failure.handling.mode']
     if (mode === 'fail') throw error
     this.#context.logger[mode === 'warn' ? 'warn' : 'debug']({ error }, 'skipped a change')
+    if (table !== undefined) reportSkipped(this.#context, table, error.message)
     return []
   }
 }

@@ -120,6 +120,7 @@ export class DocumentEvents extends ChangeEvents {
       if (!(error instanceof DataError)) throw error
       return this.skipOrFail(
         new DataError(`the document ${keyJson.write(change.id)} of ${collection.namespace}: ${error.message}`),
+        collection.namespace,
       )
     }
   }

@@ -136,6 +136,14 @@ it.each<[object, Document, number | RegExp]>([
   expect(reader.offset).toEqual({ sec: -1, ord: -1, resume_token: token('t9') })
 })
 
+it('reports a change that the failure handling mode skips', async () => {
+  const settings = { 'field.renames': ['d.c.a:b'], 'event.processing.failure.handling.mode': 'skip' }
+  const { reader, deployment } = open(settings, [[change('insert', 1, { fullDocument: { a: 1, b: 1 } })]])
+  const { reportGap } = Object.assign(deployment.context, { reportGap: vi.fn() })
+  await reader.read()
+  expect(reportGap.mock.calls).toMatchObject([[{ code: 'CONNECTOR_GAP', subject: 'd.c' }, { onGap: 'continue' }]])
+})
+
 const filtered = { 'database.exclude.list': ['x'], 'cursor.pipeline': '[{"$unset": "a"}]' }
 const [own, user] = [
   { $match: { $or: [{}, {}, { $expr: { $and: [{ $not: { $regexMatch: { input: '$ns.db' } } }] } }] } },

@@ -641,7 +641,11 @@ describe.for([
     await sql(`${statements}; INSERT INTO t VALUES (2, 'b')`)
     await expect(take(await start({}, offset), 1)).rejects.toThrow(message)
     const lenient = { 'event.processing.failure.handling.mode': 'skip', 'inconsistent.schema.handling.mode': 'skip' }
+    gaps.length = 0
     expect((await take(await start(lenient, offset), 1)).map(summarize)).toEqual(['c 2'])
+    expect(gaps).toContainEqual(
+      expect.objectContaining({ code: 'CONNECTOR_GAP', detail: expect.stringContaining(message!) }),
+    )
   })
 
   test.for(['incremental', 'blocking'])('takes a snapshot of the type %s on a signal', async (type) => {

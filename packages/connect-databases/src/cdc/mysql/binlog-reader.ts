@@ -5,6 +5,7 @@ import { SqlError } from '../../sql/sql-error.ts'
 import type { CapturedTable } from '../events/captured-table.ts'
 import type { ChangeEvent, RowChange } from '../events/change-events.ts'
 import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
+import { reportSkipped } from '../events/skipped-changes.ts'
 import { nameOfTable } from '../events/table-selection.ts'
 import type { Signals } from '../signals/signals.ts'
 import {
@@ -451,7 +452,7 @@ export class BinlogReader {
         context.logger.warn({ problem }, 'copies keep the rows of a partition')
       else if (!this.#isSeeking) {
         const remedy = 'Change the copies in the same way'
-        this.#report(event, `${problem}. ${remedy}, and set skipped.operations=t to continue`)
+        this.#skipOrFail(event, `${problem}. ${remedy}, and set skipped.operations=t to continue`)
         const at = `${this.#stream.file}:${event.start}`
         context.reportGap?.({ code: 'CHANGES_NOT_LOGGED', subject: nameOfTable(id), at, detail: problem, remedy })
       }
@@ -489,9 +490,14 @@ export class BinlogReader {
     context.logger.warn({ place, table: id && nameOfTable(id), error }, 'skipped a statement that cannot be applied')
   }
 
-  /** Reports changes that cannot become records, as `event.processing.failure.handling.mode` says. */
-  #report({ start }: BinlogEvent, problem: string): void {
+  /** Fails at changes that cannot become records, or reports that they are skipped. */
+  #report(event: BinlogEvent, problem: string): void {
     if (this.#isSeeking) return
+    this.#skipOrFail(event, problem)
+    reportSkipped(this.#capture.context, 'the binlog', problem, `${this.#stream.file}:${event.start}`)
+  }
+
+  #skipOrFail({ start }: BinlogEvent, problem: string): void {
     const mode = this.#capture.settings['event.processing.failure.handling.mode']
     const place = `${this.#stream.file}:${start}`
     if (mode === 'fail') {

@@ -2,6 +2,7 @@ import { ConnectError } from '@ottla/connect'
 import { assert, pushAll } from '@ottla/platform'
 import type { CapturedTable } from '../events/captured-table.ts'
 import { LOST_DELETES_REMEDY } from '../events/lost-deletes.ts'
+import { reportSkipped } from '../events/skipped-changes.ts'
 import { nameOfTable, type TableId } from '../events/table-selection.ts'
 import { type BinlogEvent, parseTableMap, type TableMap, tableNumberOf } from './binlog/binlog-events.ts'
 import { type CellDecoder, cellDecoder } from './binlog/row-decoder.ts'
@@ -128,7 +129,8 @@ export class MappedTables {
   }
 
   #mismatch(id: TableId, reason: string): undefined {
-    const { settings, context } = this.#session.capture
+    const { capture, streamed } = this.#session
+    const { settings, context } = capture
     const mode = settings['inconsistent.schema.handling.mode']
     if (settings['copy.exact']) {
       context.logger.warn(
@@ -137,13 +139,15 @@ export class MappedTables {
       )
       return undefined
     }
+    const problem = `the rows of ${nameOfTable(id)} do not match the schema history: ${reason}`
     if (mode === 'fail') {
       throw new ConnectError(
-        `the rows of ${nameOfTable(id)} do not match the schema history: ${reason}. Exclude the table, or reset the connector's offsets to take a new snapshot. ${LOST_DELETES_REMEDY}. If no table has changed since the connector's offset, a new history with snapshot.mode=recovery is enough`,
+        `${problem}. Exclude the table, or reset the connector's offsets to take a new snapshot. ${LOST_DELETES_REMEDY}. If no table has changed since the connector's offset, a new history with snapshot.mode=recovery is enough`,
       )
     }
     const fields = { table: nameOfTable(id), reason }
     context.logger[mode === 'warn' ? 'warn' : 'debug'](fields, 'skipping rows that do not match the schema history')
+    reportSkipped(context, nameOfTable(id), problem, `${streamed.file}:${streamed.position}`)
     return undefined
   }
 }
